@@ -28,7 +28,6 @@
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/lot_upkeep.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/upgrade/progress.hpp"
@@ -451,14 +450,6 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   if (plan.state == upgrade::State::lowering && seen.version < integration::item_lots_version) {
     TRY_ASSIGN(const bool is_merging, integration::merge_item_statuses(port_));
     if (is_merging) return {};
-  }
-  // A downgrade below cluster version 5 must remove the hub's rows that only version 5 knows. They
-  // are removed in batches, for about one tick at a time.
-  if (plan.state == upgrade::State::lowering && seen.version < integration::beginnings_version) {
-    for (bool has_removed = true; has_removed;) {
-      TRY_ASSIGN(has_removed, integration::remove_rows_of_version_five(port_));
-      if (has_removed && between(now, parts_.clock->monotonic()) > tick) return {};
-    }
   }
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
   const auto further = upgrade::next(plan, seen, wall);

@@ -41,7 +41,6 @@
 #include "runtime/record/rows.hpp"
 #include "runtime/region/status.hpp"
 #include "runtime/tls/digest.hpp"
-#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::api {
 
@@ -410,27 +409,6 @@ void add_purge_routes(Routes& routes) {
   routes.add(http::Method::post, "/v1/erase", serve_purge_page<serve_erase>);
   routes.add(http::Method::get, "/v1/adapters/{adapter}/shrink", show_shrink_age);
   routes.add(http::Method::post, "/v1/adapters/{adapter}/shrink", change_shrink_age);
-}
-
-void warn_about_removed_data(const record::StateReader& view, const std::string& release,
-                             std::vector<cluster::CodedText>& warnings) {
-  if (upgrade::version_known_by(release) >= integration::purge_version) return;
-  if (const auto marks = view.find_collection(hub::purged); marks && marks->live != 0)
-    warnings.push_back(
-        {"forgets_purges",
-         {{"release", Value::string(release)}},
-         fmt::format(
-             "release {} takes purged records for deleted ones. It can export a purge that "
-             "is still in the history as a cancellation, and a resync or a repair can bring "
-             "purged records back and send them again",
-             release)});
-  if (integration::has_shrink_ages(view))
-    warnings.push_back(
-        {"ignores_shrunk_operations",
-         {{"release", Value::string(release)}},
-         fmt::format("release {} does not shrink operations. It cannot repair a discrepancy with a "
-                     "shrunk operation, and may send its record again as a new revision",
-                     release)});
 }
 
 }  // namespace mainstay::api

@@ -2,10 +2,8 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "runtime/api/context.hpp"
-#include "runtime/cluster/coded_text.hpp"
 
 namespace mainstay::api {
 
@@ -17,11 +15,5 @@ void add_actor_deletion_routes(Routes& routes);
 // not used, because a retry computes the page again from the current data.
 void commit_page(const CallPtr& call, record::Command command, const json::Value& page,
                  const char* what, const std::string& target);
-
-// Adds warnings for a change to `release`, if that release does not know about purged data and the
-// cluster may have some. That means purged records, and outbound operations whose document was
-// removed ("shrunk").
-void warn_about_removed_data(const record::StateReader& view, const std::string& release,
-                             std::vector<cluster::CodedText>& warnings);
 
 }  // namespace mainstay::api

@@ -25,21 +25,15 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
-#include "runtime/api/purge.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
-#include "runtime/cluster/mail.hpp"
-#include "runtime/integration/hub/manual_status.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/regions/pairing.hpp"
-#include "runtime/record/retention.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/upgrade/older_release.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "runtime/upgrade/progress.hpp"
 #include "runtime/upgrade/releases.hpp"
@@ -257,15 +251,11 @@ std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_
 // Warns if adapter definitions use settings that `release` does not know.
 void warn_about_new_settings(const Context& context, const std::string& release,
                              PlannedChange& planned) {
+  if (!upgrade::is_older(release, "0.10.0")) return;
   const auto definitions = adapter_definitions(context);
   std::string adapters;
   for (const auto& definition : definitions->usable) {
-    std::vector<std::string> names;
-    if (upgrade::is_older(release, "0.9.0") && definition->source)
-      names.emplace_back("[source.types]");
-    if (upgrade::is_older(release, "0.10.0"))
-      std::ranges::move(integration::settings_of_version_six(*definition),
-                        std::back_inserter(names));
+    const auto names = integration::settings_of_version_six(*definition);
     if (!names.empty())
       adapters += fmt::format("{}{} ({})", adapters.empty() ? "" : ", ", definition->name,
                               fmt::join(names, ", "));
@@ -279,91 +269,20 @@ void warn_about_new_settings(const Context& context, const std::string& release,
                      release, adapters)});
 }
 
-// Warns about the production lots whose status "hold" or "rejected" was not calculated by the hub.
-// Releases before 0.8.0 unblock such a lot if it has passed a quality test.
-void warn_about_held_lots(const Call& call, const record::StateReader& view,
-                          const std::string& release, PlannedChange& planned) {
-  if (!upgrade::is_older(release, "0.8.0")) return;
-  const std::size_t named_max = call.principal.may_see("lot_status") ? 100 : 0;
-  std::vector<std::string> keys;
-  std::uint64_t count = 0;
-  record::scan_rows(view, "lot_status", "", [&](std::string_view key, const Value& lot) {
-    const std::string status = json::text_of(lot, "status");
-    if ((status == "hold" || status == "rejected") &&
-        !integration::is_calculated_status(view, key, {}, lot) && ++count <= named_max)
-      keys.emplace_back(key);
-    return true;
-  });
-  if (count == 0) return;
-  if (count > keys.size()) keys.push_back(fmt::format("… ({})", count));
-  const std::string lots = fmt::to_string(fmt::join(keys, ", "));
-  planned.warnings.push_back(
-      {"releases_lots",
-       {{"release", Value::string(release)}, {"lots", Value::string(lots)}},
-       fmt::format("in release {}, a passed test lifts the block on these lots: {}. An earlier "
-                   "test can do so without a new one. To keep a block, write a failed quality "
-                   "result for the lot",
-                   release, lots)});
-}
-
-// Warns about each kind of actor that follows the changes of a collection. The two regions share
-// the progress of such a kind through the collection "hub-follows". Releases before 0.8.0 do not
-// use that collection, so the actors may handle changes again after a switch to the other region.
-void warn_about_followers(const record::StateReader& view, const std::string& release,
-                          PlannedChange& planned) {
-  if (!upgrade::is_older(release, "0.8.0")) return;
-  for (const std::string& kind : cluster::mail::stored_kinds(view))
-    if (record::find_value(view, "hub-follows", kind))
-      planned.warnings.push_back(
-          {"follower_repeats",
-           {{"release", Value::string(release)}, {"kind", Value::string(kind)}},
-           fmt::format("in release {}, the actor kind '{}' may repeat its postings after a "
-                       "hand-over or take-over",
-                       release, kind)});
-}
-
-// Warns about each adapter that has open notices, or is still verifying after a restore. Releases
-// before 0.8.0 do not show notices, and do not detect documents that a restore has undone.
-void warn_about_open_reports(const Context& context, const record::StateReader& view,
-                             const std::string& release, PlannedChange& planned) {
-  if (!upgrade::is_older(release, "0.8.0")) return;
-  const auto definitions = adapter_definitions(context);
-  for (const auto& definition : definitions->usable) {
-    const std::string& adapter = definition->name;
-    const auto warn = [&](const char* code, std::string text) {
-      planned.warnings.push_back(
-          {code,
-           {{"release", Value::string(release)}, {"adapter", Value::string(adapter)}},
-           std::move(text)});
-    };
-    if (!integration::notices_of(view, adapter, 1).empty())
-      warn("hides_notices",
-           fmt::format("release {} does not show the open notices of the adapter '{}', which can "
-                       "name lost or undone documents. Save or resolve them first: {}",
-                       release, adapter, tool_command({"flow", "notices", adapter})));
-    if (integration::verification_of(view, adapter))
-      warn("stops_verifying",
-           fmt::format("the adapter '{}' is still verifying after a restore or take-over, and "
-                       "release {} does not report lost or undone documents. Finish the "
-                       "verification first, or compare the external system yourself",
-                       adapter, release));
-  }
-}
-
 // Adds the warnings that apply to both a downgrade and a rollback.
 void warn_about_return_to(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
-  if (const record::Pairing pairing = record::read_pairing(view); pairing.is_paired()) {
-    // older_release_warnings() takes the former release, the target release and the other region's
-    // version. With the same release twice, it yields only the warnings about the other region. The
-    // caller already has the warnings about the change of release.
-    for (auto& warning : upgrade::older_release_warnings(release, release, pairing.peer_version))
-      planned.warnings.push_back(std::move(warning));
-    warn_about_followers(view, release, planned);
-  }
+  const record::Pairing pairing = record::read_pairing(view);
+  const record::ClusterVersion known = upgrade::version_known_by(release);
+  if (pairing.is_paired() && pairing.peer_version > known)
+    planned.warnings.push_back(
+        {"peer_version_newer",
+         {{"release", Value::string(release)}, {"version", Value::number(known)}},
+         fmt::format(
+             "release {} receives no changes from the other region until that region has cluster "
+             "version {}. Lower its version with POST /v1/cluster/version, or downgrade it too",
+             release, known)});
   warn_about_new_settings(*call.context, release, planned);
-  warn_about_held_lots(call, view, release, planned);
-  warn_about_open_reports(*call.context, view, release, planned);
 }
 
 // Describes the start of an upgrade or downgrade for a dry run.
@@ -377,10 +296,8 @@ Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateRe
     TRY_ASSIGN(const VersionPlan change, call.backend().plan_version(*version));
     lowering = upgrade::Lowering{*version, change.rows, change.lossy};
   }
-  PlannedChange planned{upgrade_command_of(wish, lowering.has_value()),
-                        upgrade::describe_start(plan, lowering),
-                        upgrade::older_release_warnings(plan.from, plan.to)};
-  warn_about_removed_data(view, plan.to, planned.warnings);
+  PlannedChange planned{
+      upgrade_command_of(wish, lowering.has_value()), upgrade::describe_start(plan, lowering), {}};
   warn_about_return_to(call, view, plan.to, planned);
   return planned;
 }
@@ -401,8 +318,6 @@ void begin_upgrade(const CallPtr& call) {
         // `version` is set only if the cluster version must be lowered for the target release.
         const auto version = upgrade::version_needed_by(plan.to, facts);
         if (version) TRY(record::check_regions_allow(view, *version));
-        if (version) TRY(record::check_retention_allows(view, *version));
-        if (version) TRY(cluster::mail::check_mail_allows(view, *version));
         if (version) TRY(check_lowering(*call, plan, *version));
         plan.number = plan.since = sys::millis_of(call->context->clock.wall());
         plan.asked_by = call->principal.name;

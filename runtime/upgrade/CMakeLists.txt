@@ -1,3 +1,3 @@
 mainstay_library(upgrade
-  SOURCES answers.cpp installation.cpp judge.cpp plan.cpp plan_rows.cpp progress.cpp releases.cpp older_release.cpp
+  SOURCES answers.cpp installation.cpp judge.cpp plan.cpp plan_rows.cpp progress.cpp releases.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_record mainstay_sys)

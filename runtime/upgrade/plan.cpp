@@ -21,6 +21,9 @@ namespace {
 
 // The first release that supports rolling upgrades.
 constexpr const char* first_rolling_release = "0.5.1";
+// Releases from `first_without_long_return` on prepare their data only for a return to
+// `oldest_return` or later.
+constexpr const char *oldest_return = "0.9.0", *first_without_long_return = "0.10.0";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
 // The first node's windows begin only after its restart, so they end a little after `Plan::watch`.
@@ -390,6 +393,15 @@ Result<void> check_ended(const json::Value& last) {
 
 Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint64_t leader) {
   const std::string& to = wish.to;
+  // The hosts' releases count, because the tool also plans for clusters of older releases.
+  for (const Host& host : facts.hosts)
+    if (has(facts.voters, host.node) && is_older(to, oldest_return) &&
+        !is_older(host.release, first_without_long_return))
+      return fail(Errc::conflict,
+                  fmt::format("release {0} cannot return to release {1}, which would misread its "
+                              "data. First run `mainstay downgrade --to {2}`, and then follow the "
+                              "upgrade notes of {2}",
+                              host.release, to, oldest_return));
   if (is_older(to, first_rolling_release))
     return fail(Errc::conflict, "release " + to +
                                     " does not support rolling upgrades. Switch each host to that "

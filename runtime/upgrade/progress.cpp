@@ -10,8 +10,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/upgrade/older_release.hpp"
-
 namespace mainstay::upgrade {
 
 namespace {
@@ -208,7 +206,6 @@ SteeringPlan describe_steering(const Plan& plan, Ask ask) {
     case Ask::back:
       result =
           planned("roll_back_upgrade", "roll all nodes back to the previous release", "rollback");
-      result.warnings = older_release_warnings(plan.to, plan.from);
       break;
     case Ask::finalize:
       result = planned("finalize_upgrade",

@@ -24,7 +24,6 @@
 #include "runtime/config/values.hpp"
 #include "runtime/tool/lab/torture.hpp"
 #include "runtime/tool/planned_action.hpp"
-#include "runtime/upgrade/older_release.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "runtime/upgrade/progress.hpp"
 #include "runtime/upgrade/releases.hpp"
@@ -62,11 +61,6 @@ Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) 
   return upgrade::Lowering{version, number_at(change, "rows"), number_at(change, "lossy")};
 }
 
-void print_release_warnings(Run& run, const std::string& from, const std::string& to) {
-  for (const cluster::CodedText& warning : upgrade::older_release_warnings(from, to))
-    print_notice(run, warning.text);
-}
-
 void print_plan_warnings(Run& run, const json::Value& plan) {
   for (const json::Value& effect : items_at(plan, "effects"))
     if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
@@ -82,10 +76,7 @@ std::string preview_downgrade(Run& run, const std::string& from, const std::stri
   const auto plan = post_json(run, "/v1/upgrade?dry_run=true",
                               json::to_text(json::Value::object(
                                   {{"to", text(to)}, {"accept_gap", yes}, {"accept_loss", yes}})));
-  if (!plan) {
-    print_release_warnings(run, from, to);
-    return "";
-  }
+  if (!plan) return "";
   print_plan_warnings(run, *plan);
   return text_of(*plan, "plan");
 }

@@ -8,9 +8,5 @@ if(NOT MAINSTAY_SANITIZE AND NOT MAINSTAY_COVERAGE AND NOT MAINSTAY_MUTANTS AND 
   mainstay_stage_programs(careless_service)
   mainstay_system_test(system_supervision_test MODULE tests.system.service.supervision_test EACH_CASE LABELS system)
   mainstay_system_test(released_library_test MODULE tests.system.service.released_library_test EACH_CASE LABELS released)
-  foreach(release 0.6.0 0.7.0)
-    mainstay_system_test(released_library_test.${release} MODULE tests.system.service.released_library_test ARGS --release ${release}
-                         EACH_CASE LABELS released)
-  endforeach()
 endif()
 mainstay_system_test(system_service_levels_test MODULE tests.system.service.levels_test TIMED LABELS system)

@@ -1,4 +1,4 @@
-"""Two regions upgrade one after the other, and a downgrade needs the end of the pairing.
+"""Two regions upgrade one after the other, and neither returns to a release before 0.9.0.
 
     python3 -m tests.system.upgrade.regions_test --build DIR [-k name]
 """
@@ -14,7 +14,7 @@ from tests.system.lab.regions import PATIENCE_SECONDS, Regions
 from .hosts import GOOD
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, CURRENT, NEW = "0.5.1", "0.10.0", "0.10.1"
+OLD, CURRENT, NEW = "0.8.0", "0.10.0", "0.10.1"
 QUICKLY = ("--accept-gap", "--watch", "1s", "--wait", "--deadline", "50s")
 
 
@@ -56,22 +56,28 @@ class RegionsTest(unittest.TestCase):
             self.assertEqual(region.read("/v1/cluster")["release"], NEW)
             self.assertEqual(region.records("orders"), {"north": 1, "south": 1})
 
-    def test_a_downgrade_needs_removal_and_counts_conflicts_as_loss(self):
+    def test_a_release_before_0_9_is_refused(self):
         self.install(OLD)
         self.wait_installed(self.north, OLD)
+        for words in (["downgrade", *QUICKLY, "--accept-loss"], ["upgrade", "check", "--accept-gap"]):
+            self.assertIn("mainstay downgrade --to 0.9.0", self.north.run_tool(*words, "--to", OLD, check=False).stderr)
+        self.assertIsNone(self.north.read("/v1/upgrade")["upgrade"])
+
+    def test_a_version_without_regions_needs_removal_and_counts_conflicts_as_loss(self):
+        def lower(**more):
+            return self.north.call("POST", "/v1/cluster/version", {"to": 2, **more})
+
         self.pair.cut()
         for region in (self.north, self.south):
             self.assertEqual(region.put("orders", "A", region.region).status, 201)
         self.pair.heal()
         self.pair.wait_caught_up()
-        for words in (["downgrade", *QUICKLY, "--accept-loss"], ["upgrade", "check", "--accept-gap"]):
-            self.assertIn("region remove", self.north.run_tool(*words, "--to", OLD, check=False).stderr)
-        self.assertIn(b"region remove", self.north.call("POST", "/v1/cluster/version", {"to": 2, "accept_loss": True}).body)
+        self.assertIn(b"region remove", lower(accept_loss=True).body)
 
         self.north.run_tool("region", "remove")
-        self.assertIn("--accept-loss", self.north.run_tool("downgrade", "--to", OLD, *QUICKLY, check=False).stderr)
-        self.north.run_tool("downgrade", "--to", OLD, *QUICKLY, "--accept-loss", seconds=3 * PATIENCE_SECONDS)
-        self.assertEqual(self.north.read("/v1/cluster")["cluster_version"], 2)
+        self.assertIn(b"accept_loss", lower().body)
+        wait_until(lambda: lower(accept_loss=True).status == 200 and self.north.read("/v1/cluster")["cluster_version"] == 2,
+                   PATIENCE_SECONDS, "cluster version 2")
         self.assertEqual(self.north.value("orders", "A"), self.south.value("orders", "A"))
 
 

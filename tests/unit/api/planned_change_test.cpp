@@ -63,8 +63,7 @@ TEST_F(PlannedChangeTest, PlansWarnAboutWhatTheActionWouldMeet) {
             "discard_letter never_applied");
   EXPECT_EQ(codes("/v1/services/backup/pause"), "pause_service stops_backups");
   EXPECT_EQ(codes("/v1/backups/backup/run"), "run_backup backup_running backup_problem");
-  EXPECT_EQ(codes("/v1/upgrade", R"({"to":"0.5.2"})"),
-            "rehearse upgrade_nodes rejects_definitions");
+  EXPECT_EQ(codes("/v1/upgrade", R"({"to":"0.5.2"})"), "rehearse upgrade_nodes");
   const auto repair =
       post("/v1/adapters/wms/reconcile?dry_run=true", R"({"name":"orders","repair":true})");
   EXPECT_EQ(at(repair, "/plan"), "try to repair 1 open discrepancy of adapter wms");

@@ -27,13 +27,6 @@ class PurgeRouteTest : public testing::Test, protected ApiFixture {
   http::Response shrink() {
     return ask(http::Method::post, "/v1/adapters/wms/shrink", R"({"after_seconds":60})");
   }
-  std::string risks(const std::string& release) {
-    std::vector<cluster::CodedText> warnings;
-    warn_about_removed_data(*backend.state, release, warnings);
-    std::string codes;
-    for (const cluster::CodedText& warning : warnings) codes += warning.code + " ";
-    return codes;
-  }
 
   const std::string note = "/v1/collections/notes/records/a";
 };
@@ -52,14 +45,6 @@ TEST_F(PurgeRouteTest, RemovingDataNeedsClusterVersion4) {
   for (const auto& response :
        {purge(), shrink(), ask(http::Method::post, "/v1/erase", R"({"text":"somebody"})")})
     EXPECT_THAT(text_of(response, "detail"), testing::HasSubstr("cluster version 4"));
-}
-
-TEST_F(PurgeRouteTest, ADowngradeNamesTheRisksThatApply) {
-  EXPECT_EQ(risks("0.6.0"), "");
-  purge(proof());
-  shrink();
-  EXPECT_EQ(risks("0.6.0"), "forgets_purges ignores_shrunk_operations ");
-  EXPECT_EQ(risks("0.7.0"), "");
 }
 
 }  // namespace

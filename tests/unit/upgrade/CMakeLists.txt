@@ -1,3 +1,3 @@
 mainstay_test(upgrade_test
-  SOURCES answers_test.cpp installation_test.cpp judge_test.cpp plan_test.cpp releases_test.cpp older_release_test.cpp
+  SOURCES answers_test.cpp installation_test.cpp judge_test.cpp plan_test.cpp releases_test.cpp
   DEPENDS mainstay_upgrade)

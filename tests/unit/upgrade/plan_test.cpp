@@ -206,6 +206,23 @@ TEST_F(PlanTest, OnlyTheFirstNodeIsJudgedBySpeed) {
   }
 }
 
+TEST_F(PlanTest, TheWayToAnEarlyReleaseLeadsThroughZeroNine) {
+  for (Host& one : facts.hosts) {
+    one.release = "0.9.0";
+    one.installed = {"0.5.0", "0.5.1", "0.7.0", "0.8.0", "0.9.0"};
+  }
+  EXPECT_TRUE(make_plan({"0.8.0", watch}, facts, 1));
+  for (const char* release : {"0.10.0", "0.11.0"}) {
+    for (Host& one : facts.hosts) one.release = release;
+    EXPECT_TRUE(make_plan({"0.9.0", watch}, facts, 1));
+    for (const char* to : {"0.5.0", "0.5.1", "0.7.0", "0.8.0"}) {
+      const auto refused = make_plan({to, watch}, facts, 1);
+      ASSERT_FALSE(refused) << to;
+      EXPECT_TRUE(refused.error().message.contains("`mainstay downgrade --to 0.9.0`")) << to;
+    }
+  }
+}
+
 TEST_F(PlanTest, ADowngradeIsNotJudgedAndEndsByItself) {
   for (Host& one : facts.hosts) one.release = "0.5.2";
   plan = make_plan({"0.5.1", watch_default}, facts, 1).value();

@@ -105,7 +105,6 @@ TEST_F(UpgradeRunTest, AReaderLearnsWhatADowngradeWouldLose) {
   script("GET /v1/cluster/version?to=", {reply(R"({"rows":40,"lossy":3})")});
   const Ran ran = exits(0, {"upgrade", "check", "--to", "0.5.1"});
   EXPECT_THAT(ran.out, HasSubstr("up to 40 records and old versions, of which 3 lose data; then"));
-  EXPECT_THAT(ran.err, HasSubstr("release 0.5.1 resets the standard collections"));
 }
 
 TEST_F(UpgradeRunTest, ARollbackPrintsTheWarningsOfItsPlan) {

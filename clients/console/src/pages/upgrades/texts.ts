@@ -139,27 +139,6 @@ export const useTexts = defineTexts(
       rejects_definitions: ({ release, adapters }: P) =>
         `Release ${release} rejects some settings of these adapters: ${adapters}. Remove those settings first. ` +
         'If a mapping needs them, go back to the definitions and mappings for that release.',
-      hides_notices: ({ release, adapter }: P) =>
-        `Release ${release} does not show the open notices of the adapter ${adapter}, which can name lost or undone documents. ` +
-        'Save or resolve them first.',
-      stops_verifying: ({ release, adapter }: P) =>
-        `The adapter ${adapter} is still verifying after a restore or take-over, and release ${release} does not report lost or ` +
-        'undone documents. Finish the verification first, or compare the external system yourself.',
-      releases_lots: ({ release, lots }: P) =>
-        `In release ${release}, a passed test lifts the block on these lots: ${lots}. An earlier test can do so without a new one. ` +
-        'To keep a block, write a failed quality result.',
-      follower_repeats: ({ release, kind }: P) =>
-        `In release ${release}, the actor kind ${kind} may repeat its postings after a hand-over or take-over.`,
-      forgets_purges: ({ release }: P) =>
-        `Release ${release} can export a recent purge as a cancellation. A resync or a repair can bring purged records back.`,
-      ignores_shrunk_operations: ({ release }: P) =>
-        `Release ${release} cannot repair a discrepancy with a shrunk operation, and may send its record again.`,
-      resets_collections: ({ release }: P) =>
-        `Release ${release} resets the standard collections, such as orders, whenever a node with an adapter starts. ` +
-        'Save your settings with mainstay collection list --json, and declare them again after each start.',
-      forgets_authors: ({ release }: P) =>
-        `Release ${release} neither shows nor stores the authors of changes. When it changes a record, the replaced version loses ` +
-        'its author. It also deletes audit entries after 90 days.',
       peer_version_newer: ({ release, version }: P) =>
         `Release ${release} receives no changes from the other region until you lower that region to cluster version ${version}.`,
     },
@@ -272,19 +251,6 @@ export const useTexts = defineTexts(
       stops_comparing: ({ reason }) => `其余节点将跳过性能检查。该检查暂停升级的原因是：${reason}`,
       no_rollback: ({ from }) => `此后无法回滚。如需回到 ${from}，必须运行 mainstay downgrade。`,
       rejects_definitions: ({ release, adapters }) => `${release} 版本不接受以下适配器的部分设置：${adapters}。请先删除这些设置。如果映射需要它们，请换回适用于该版本的定义和映射。`,
-      hides_notices: ({ release, adapter }) =>
-        `${release} 版不显示适配器 ${adapter} 尚未处理的提示，其中可能列有丢失或被撤销的单据。请先保存或处理这些提示。`,
-      stops_verifying: ({ release, adapter }) =>
-        `适配器 ${adapter} 仍在进行恢复或接管后的核验，而 ${release} 版不会报告丢失或被撤销的单据。请先完成核验，或自行与外部系统核对。`,
-      releases_lots: ({ release, lots }) =>
-        `在 ${release} 版中，检验合格会解除这些批次的冻结：${lots}。即使没有新的检验，先前的合格结果也可能解除冻结。如需保持冻结，请写入不合格的结果。`,
-      follower_repeats: ({ release, kind }) => `在 ${release} 版中，Actor 类型 ${kind} 在移交或接管后可能重复过账。`,
-      forgets_purges: ({ release }) => `${release} 版本可能把最近的清理当作取消导出。重新同步或修复可能让已清理的记录重新出现。`,
-      ignores_shrunk_operations: ({ release }) => `${release} 版本无法用已精简的操作修复对账差异，还可能再次发送相应的记录。`,
-      resets_collections: ({ release }) =>
-        `在 ${release} 版中，带适配器的节点每次启动都会重置 orders 等标准集合。请用 mainstay collection list --json 保存设置，并在每次启动后重新声明。`,
-      forgets_authors: ({ release }) =>
-        `${release} 版不显示也不保存变更的操作者。它修改记录时，被替换的版本会丢失操作者。它还会删除超过 90 天的审计记录。`,
       peer_version_newer: ({ release, version }) => `另一地域的集群版本降到 ${version} 之前，${release} 版无法接收该地域的变更。`,
     },
     raisePlan: (from, to) => `集群版本将从 ${from} 提升到 ${to}，节点开始采用新的数据格式。`,
