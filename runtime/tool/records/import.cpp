@@ -78,8 +78,11 @@ class Import {
   // Completes the item from its stored record. Returns the reason if its line is rejected.
   Result<std::optional<Error>> prepare(ImportItem& item, bool was_imported) {
     if (!item.fault.empty()) return std::optional{Error{Errc::invalid_argument, item.fault}};
+    const bool needs_date =
+        options_.dates_entries() && !item.posted.empty() && counts_from_posting(item.value);
     // The ledger itself compares a new line with the entry that has its ID.
-    if (!options_.ledger || was_imported) TRY(review_.look_up(item));
+    if (!options_.ledger || was_imported || needs_date) TRY(review_.look_up(item));
+    if (needs_date) date_copied_entry(item);
     if (!options_.ledger) {
       item.content = xxh3_128(json::canonical_text(item.value))[0];
       source_.fit_to_stored(item);

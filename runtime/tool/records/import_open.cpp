@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <utility>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
@@ -291,11 +292,13 @@ void ImportSource::describe_columns(const text::TableForm& form,
     column.is_indexed = is_indexed_column(options_, column.field);
     column.is_used = !text::is_unused(table.columns()[at], form);
     if (!options_.ledger || column.is_dimension || column.field != options_.time_column) continue;
-    column.is_used = false;
-    notes_.add("time",
-               "the column '" + column.title +
-                   "' is not imported, because an entry gets the time at which it is posted. To "
-                   "date an entry, name the column `data.time`");
+    column.is_posting_time = std::exchange(column.is_used, false) && options_.dates_entries();
+    const char* fate =
+        column.is_posting_time
+            ? "dates only undated entries that are neither openings nor reversals"
+            : "is not imported, because an entry gets the time at which it is posted";
+    notes_.add("time", "the column '" + column.title + "' " + fate +
+                           ". To date an entry, name the column `data.time`");
   }
 }
 

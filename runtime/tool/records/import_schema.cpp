@@ -268,6 +268,19 @@ void complete_entry(json::Value& entry, const record::Declaration& declaration) 
     entry.set("data", json::Value::object());
 }
 
+bool counts_from_posting(const json::Value& entry) {
+  if (!entry.is(json::Type::object) || !text_of(entry, "reverses").empty()) return false;
+  const json::Value* data = entry.find("data");
+  if (data == nullptr) return true;
+  return data->is(json::Type::object) && data->find("time") == nullptr &&
+         text_of(*data, "reason") != "opening";
+}
+
+void date_copied_entry(ImportItem& item) {
+  if (item.stored && counts_from_posting(*item.stored)) return;
+  put_at_path(item.value, {"data", "time"}, text(item.posted));
+}
+
 void merge_into_stored(ImportItem& item, bool is_table) {
   if (!item.stored || !item.value.is(json::Type::object)) return;
   json::Value patch = std::exchange(item.value, *item.stored);

@@ -38,6 +38,16 @@ json::Value entry_of_row(json::Value row, const ImportOptions& options,
 // empty `data` object if the ledger's schema needs one. REQUIRES: the entry is an object.
 void complete_entry(json::Value& entry, const record::Declaration& declaration);
 
+// Returns true for a stock move that counts from its posting time in past stock. A reversal counts
+// from the time of its original instead. The time of an undated opening is unknown, so past stock
+// before its posting is reported as partial.
+bool counts_from_posting(const json::Value& entry);
+
+// Gives a copied entry its original posting time as `data.time`, because the copy is posted later.
+// An entry that is already stored without a time stays equal to the stored one.
+// REQUIRES: counts_from_posting(item.value).
+void date_copied_entry(ImportItem& item);
+
 // Makes the item's value a JSON merge patch for the stored record, and replaces the value with the
 // result. The empty cells of a table change nothing. A new record needs no patch.
 void merge_into_stored(ImportItem& item, bool is_table);

@@ -161,13 +161,13 @@ Result<void> ImportSource::take_object(ImportItem& item, json::Value object) {
         options_.ledger && revision != nullptr) {
       item.revision = revision->is(json::Type::object) ? number_at(*revision, "number")
                                                        : number_at(object, "revision");
-      if (json::find(item.value, "/data/time") == nullptr && value->find("data.time") == nullptr)
-        notes_.add(
-            "time",
-            at_line(item.line) +
-                "the posting times are not imported, so a new entry without `data.time` counts "
-                "from now in past stock. To keep the times, restore a backup instead",
-            item.line);
+      item.posted = text_of(object, "time");
+      if (!options_.dates_entries())
+        notes_.add("time",
+                   at_line(item.line) +
+                       "the posting times are not imported, because an entry gets the time at "
+                       "which it is posted. To keep the times, restore a backup instead",
+                   item.line);
     }
   } else if (object.is(json::Type::object)) {
     item.value = options_.ledger
@@ -203,6 +203,8 @@ Result<void> ImportSource::take_row(ImportItem& item, json::Value object,
     notes_.add("hidden",
                at_line(item.line) + "the row is hidden or filtered out, but it is imported",
                item.line);
+  for (std::size_t at = 0; at < std::min(columns_.size(), row_.fields.size()); ++at)
+    if (columns_[at].is_posting_time) item.posted = cell_text(at);
   take_key(item, object);
   TRY_ASSIGN(object, converted(std::move(object)));
   return take_object(item, std::move(object));

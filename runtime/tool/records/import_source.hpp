@@ -36,13 +36,16 @@ struct ImportOptions {
   // The sheet's name or position. If empty, the only sheet with the key column is used.
   std::string sheet;
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
-  // The posting-time column of an exported ledger. It is not imported.
+  // The posting-time column of an exported ledger. It is no field of the entry.
   std::string time_column = {};
   record::Declaration declaration = {};  // The declaration of the target collection.
   // Options for writing.
   std::uint64_t batch = 250;
   bool keep_going = false;  // Skip the rejected lines instead of stopping.
   bool merge = false;       // Keep the stored fields that the file does not have.
+
+  // Returns true for the ledger in which `data.time` says when an entry happened.
+  bool dates_entries() const { return ledger && collection == "stock_moves"; }
 };
 
 // Returns the name of the CSV column for the time at which a ledger entry was posted. It is "time",
@@ -69,6 +72,7 @@ struct ImportItem {
   bool has_composite_key = false;  // True if the key joins several fields.
   // For an exported ledger entry, its revision in the original cluster.
   std::uint64_t revision = 0;
+  std::string posted = {};  // The time at which a ledger entry was posted, if the file has it.
 
   // ImportSource::next() does not set the remaining fields.
   std::optional<json::Value> stored = {};  // The key's value before this line is written.
@@ -120,6 +124,7 @@ class ImportSource {
     bool is_key = false, is_dimension = false, is_indexed = false, is_used = true;
     // True once a long number has shown that no spreadsheet has cut the column's digits.
     bool has_long_digits = false;
+    bool is_posting_time = false;  // True if its cells become ImportItem::posted.
   };
   using Reader = std::variant<text::Documents, text::Table>;
   // Opens a second reader at the start of the table. For a pipe, it has only the first rows.

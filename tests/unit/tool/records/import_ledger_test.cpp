@@ -49,6 +49,40 @@ TEST_F(StockListTest, PlainColumnsMakeAnEntry) {
                 HasSubstr("2 were there already"));
 }
 
+TEST_F(StockListTest, ACopiedMoveCountsFromItsOriginalPosting) {
+  const std::string move =
+      R"("item":"SALT","lot":"-","unit":"KGM","quantity":"5","from":{"location":"SUPPLIER"},)"
+      R"("to":{"location":"A"},"data":)";
+  const auto exported = [&move](const std::string& id, const std::string& data) {
+    return R"({"id":")" + id + R"(","entry":{)" + move + data +
+           R"(},"revision":7,"time":"2023-11-02T08:00:00.000Z"})" + "\n";
+  };
+  ok({"ledger", "post", "stock_moves", R"({"id":"own",)" + move + R"({"reason":"receipt"}})"});
+  const std::string lines =
+      exported("own", R"({"reason":"receipt"})") + exported("copy", R"({"reason":"receipt"})") +
+      exported("dated", R"({"reason":"receipt","time":"2023-11-01T00:00:00Z"})") +
+      exported("opening", R"({"reason":"opening"})");
+  const Ran ran = tool({"import", "stock_moves", "-"}, lines);
+  EXPECT_THAT(ran.out, HasSubstr("imported 3 into stock_moves, 1 were there already, 0 refused"));
+  EXPECT_EQ(ran.err, "");
+  EXPECT_THAT(ok({"import", "stock_moves", write_file("again.ndjson", lines)}),
+              HasSubstr("4 were there already, 0 refused"));
+  const std::string table =
+      "id,item,lot,unit,quantity,from.location,to.location,data.reason,time\n"
+      "row,SALT,-,KGM,1,SUPPLIER,A,receipt,2023-11-03T08:00:00.000Z\n";
+  EXPECT_EQ(tool({"import", "stock_moves", write_file("table.csv", table)}).code, 0);
+  const auto time_of_entry = [this](const std::string& id) {
+    const auto line = json::parse(ok({"export", "stock_moves", "--prefix", id}));
+    const json::Value* time = json::find(line.value(), "/entry/data/time");
+    return time == nullptr ? std::string{} : time->text();
+  };
+  EXPECT_EQ(time_of_entry("copy"), "2023-11-02T08:00:00.000Z");
+  EXPECT_EQ(time_of_entry("row"), "2023-11-03T08:00:00.000Z");
+  EXPECT_EQ(time_of_entry("dated"), "2023-11-01T00:00:00Z");
+  EXPECT_EQ(time_of_entry("own"), "");
+  EXPECT_EQ(time_of_entry("opening"), "");
+}
+
 TEST_F(StockListTest, TheDimensionsCanBeTheKey) {
   EXPECT_EQ(load(row("1", "A", "1") + row("1", "B", "2"), {"--key", "id,item,to.location"}).err,
             "");
