@@ -67,6 +67,7 @@ backups_with_retired_keys() {
 
 # A deliberate return to earlier files looks like an old copy of the directory, so it gets only a warning. But a leaver may know a retired
 # token or key. The script then continues with a copy of its directory, in which the host's values replace them.
+# The tool recognizes the first words of the warnings about certificates and the token, and protects the hosts that have no history.
 keep_credentials_retired() {
   sum=$(cd etc && find . -type f \( -path './*/*' -o -name '*.toml' \) -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
   current=$(tail -n 1 $history 2>/dev/null || echo none)

@@ -40,6 +40,10 @@ std::string at_port(const DeployHost& host, std::uint16_t port) {
   return to_string(config::Endpoint{host.address, port});
 }
 
+std::string bootstrap_hash_of(const std::string& token) {
+  return "sha256:" + tls::sha256_hex(token);
+}
+
 // Returns the default node-N.toml for `host`. With an empty `token`, it has no bootstrap token.
 std::string configuration_text(const std::string& cluster, const std::vector<DeployHost>& hosts,
                                const DeployHost& host, const std::string& token) {
@@ -73,7 +77,7 @@ certificate = "/etc/mainstay/node-{0}.pem"
 key = "/etc/mainstay/node-{0}.key"
 )",
       to_string(host.node), cluster, peers, everywhere, peer_port, api_port,
-      token.empty() ? "" : "bootstrap_token_hash = \"sha256:" + tls::sha256_hex(token) + "\"\n");
+      token.empty() ? "" : "bootstrap_token_hash = \"" + bootstrap_hash_of(token) + "\"\n");
 }
 
 std::string configuration_name(NodeId node) {
@@ -315,6 +319,31 @@ Result<std::vector<std::string>> move_folder_to(const fs::path& folder,
     changed.push_back(name);
   }
   return changed;
+}
+
+// The new token waits in "token.new" until all configurations have its hash, so that a repeated
+// command can finish an interrupted change.
+Result<void> retire_bootstrap_token(const Run& run, const fs::path& folder,
+                                    const std::vector<DeployHost>& hosts) {
+  TRY_ASSIGN(const config::Config first, configuration_in(folder, hosts.front().node));
+  if (first.auth_bootstrap_token_hash.empty()) return {};
+  TRY_ASSIGN(const std::string own, token_in(folder));
+  const fs::path file = folder / "token", draft = folder / "token.new";
+  const bool is_replaced =
+      fs::exists(draft) || first.auth_bootstrap_token_hash == bootstrap_hash_of(own);
+  const std::string token = new_token(run);
+  if (is_replaced) {
+    TRY(sys::remove_durably(draft));
+    TRY(sys::write_new_file(draft, token + "\n", 0600));
+  }
+  for (const DeployHost& host : hosts)
+    TRY(set_toml_options(
+        folder / configuration_name(host.node), "auth",
+        {{"bootstrap_token_hash", text(is_replaced ? bootstrap_hash_of(token) : "")}}));
+  if (is_replaced) TRY(sys::rename_durably(draft, file));
+  print_notice(run, fmt::format("the previous bootstrap token no longer works. Use the {} in {}",
+                                is_replaced ? "new one" : "admin token", file.string()));
+  return {};
 }
 
 Result<config::Config> configuration_in(const fs::path& folder, NodeId node) {

@@ -45,6 +45,11 @@ Result<std::vector<std::string>> complete_folder(const Run& run,
 Result<std::vector<std::string>> move_folder_to(const std::filesystem::path& folder,
                                                 const std::vector<DeployHost>& hosts);
 
+// Ends the bootstrap token of the node configurations, if they have one, and prints a notice. If
+// the file `token` holds it, a new bootstrap token takes its place. Otherwise, none does.
+Result<void> retire_bootstrap_token(const Run& run, const std::filesystem::path& folder,
+                                    const std::vector<DeployHost>& hosts);
+
 Result<config::Config> configuration_in(const std::filesystem::path& folder, NodeId node);
 // Returns the configuration of the member with the lowest ID. It skips removed nodes, whose files
 // may still exist.

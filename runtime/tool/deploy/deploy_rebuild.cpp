@@ -112,6 +112,7 @@ bool is_site_running(const Run& run, const sys::Path& folder) {
 
 Result<void> SiteRebuild::inspect(const std::vector<std::string>& others) {
   print_notice(run, "checking the hosts");
+  had_token = std::filesystem::exists(site.directory / "token");
   TRY_ASSIGN(draft, Deployment::prepare(run, site, settings, true));
   draft->print_warnings();
   TRY_ASSIGN(hosts, draft->survey(&others));
@@ -152,16 +153,16 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
       !std::ranges::is_permutation(last.recipients, backup.recipients)) {
     const std::string doubt = fmt::format(
         "the latest backups are encrypted for {}, but {}.toml has other recipients. If this "
-        "directory is an older copy, it brings back disabled tokens and old definitions",
+        "directory is an older copy, it brings back retired keys and old definitions",
         json::to_text(json::Value::array(last.recipients)),
         (site.directory / "services" / backup.service).string());
     if (!source.accept_loss)
       return fail(
           Errc::conflict,
           doubt +
-              ". Use the current directory. If it is lost, replace the bootstrap token with "
-              "`mainstay token bootstrap`, and add --accept-loss. That option also accepts "
-              "missing writes, so first check the restore point with --dry-run");
+              ". Use the current directory. If it is lost, check the definitions, and add "
+              "--accept-loss. That option also accepts missing writes, so first check the restore "
+              "point with --dry-run");
     print_notice(run, doubt);
   }
   auto key = find_recovery_key(source.selection.identity, site, last);
@@ -227,7 +228,11 @@ Result<void> SiteRebuild::stop_nodes() const {
   return {};
 }
 
+// A bootstrap token is disabled in the configuration, which no backup contains. Nothing proves
+// that this directory's token was still valid, so the rebuilt cluster never accepts it. The hosts
+// have recorded it in add_installation(), so no other copy of the directory brings it back.
 Result<void> SiteRebuild::note_restored(const std::string& cluster) {
+  if (had_token) TRY(retire_bootstrap_token(run, site.directory, site.hosts));
   site.restored = cluster;
   return site.save();
 }

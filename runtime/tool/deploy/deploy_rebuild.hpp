@@ -39,6 +39,8 @@ struct SiteRebuild {
   // directory.
   std::optional<Deployment> draft = {};
   HostSurveys hosts = {};
+  // True if the directory had a token before this command. inspect() sets it.
+  bool had_token = false;
   // The planned steps in order, each with its description for the user.
   std::vector<std::pair<std::string, std::function<Result<void>()>>> steps = {};
   // The tool's options for connecting to the cluster, which are set once it has started.
@@ -66,7 +68,8 @@ struct SiteRebuild {
   // Stops and disables the node on each host, and moves any data to a subdirectory of its data
   // directory.
   Result<void> stop_nodes() const;
-  // Saves the ID of the restored cluster, before its data is sent.
+  // Retires the bootstrap token and saves the ID of the restored cluster. Call it after
+  // stop_nodes(), and before the data is sent.
   Result<void> note_restored(const std::string& cluster);
   // Adds the step that starts the nodes and waits until all of them are voters.
   void add_start();

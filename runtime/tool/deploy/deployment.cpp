@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include "runtime/sys/links.hpp"
@@ -110,6 +111,13 @@ bool starts_or_restarts(const std::vector<std::string>& steps) {
 // Returns true for a step such as "write /etc/mainstay/node-1.pem".
 bool writes_certificate(const std::string& step) {
   return fs::path{step}.parent_path() == "write /etc/mainstay" && step.ends_with(".pem");
+}
+
+// Returns true for the warnings with which edits.sh declines a retired bootstrap token, or a whole
+// directory that has a retired token or recovery key.
+bool declines_credentials(const std::string& step) {
+  return step.starts_with("warning: the bootstrap token in ") ||
+         step.starts_with("warning: only certificates are deployed");
 }
 
 // Returns the content of the user's CA file, or "" if it is the cluster's own CA or contains a
@@ -263,6 +271,23 @@ std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& truste
   return {};
 }
 
+// Each host declines the credentials that it has retired itself, but a new host knows of none. A
+// rebuild changes the directory, after which the hosts no longer recognize an older copy.
+Result<void> Deployment::check_credentials(const std::vector<HostSteps>& planned) const {
+  const auto declines = [](const HostSteps& each) {
+    return std::ranges::any_of(each.steps, declines_credentials);
+  };
+  const auto witness = std::ranges::find_if(planned, declines);
+  if (witness == planned.end()) return {};
+  if (start_ != NodeStart::none && std::ranges::all_of(planned, declines)) return {};
+  return fail(Errc::conflict,
+              fmt::format("{} has a bootstrap token or recovery key that was retired on {}. Use "
+                          "the current deployment directory. If this is the only one, replace "
+                          "the retired token or key. To get a new token and its hash for the files "
+                          "node-N.toml, run `mainstay token bootstrap`\nno host was changed",
+                          site_.directory.string(), witness->host.login));
+}
+
 // Collects the planned steps from every host, and then handles the hosts that returned an error:
 //
 //   1. If a host has another CA, the function may start over once, as described below.
@@ -299,6 +324,7 @@ Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
     cluster_ = cluster_of_majority(reached);
     if (!cluster_.empty()) return inspect_hosts(start, may_leave_out);
   }
+  TRY(check_credentials(reached));
   if (problems.empty()) return {};
   if (needs_all || 2 * reached.size() <= hosts_.size())
     return fail(code, problems + "\nno host was changed");

@@ -98,6 +98,8 @@ class Deployment {
   Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
   // Runs the host script on one host, and returns the steps that it reports.
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
+  // Fails with `conflict` if a host could get a credential that another host has retired.
+  Result<void> check_credentials(const std::vector<HostSteps>& planned) const;
   // Returns the cluster ID that a majority of all hosts hold, or "". Only the hosts in `trusted`,
   // which have accepted the deployment directory's CA, count towards that majority.
   std::string cluster_of_majority(const std::vector<HostSteps>& trusted) const;

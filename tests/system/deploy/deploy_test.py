@@ -148,6 +148,41 @@ class DeployTest(unittest.TestCase):
         self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{hashlib.sha256(b'a new token').hexdigest()}/' plant/node-?.toml")
         self.deploy(0, "all nodes are ready")
 
+    def statuses(self, token):
+        """The exit code of a request with this token file, for each node."""
+        command = ("mainstay", "token", "list", "--ca", "plant/ca.pem", "--token-file", token)
+        return [self.site.run(*command, f"--endpoint={host}:7400").returncode for host in HOSTS.values()]
+
+    def replace_hosts(self, *nodes):
+        for node in nodes:
+            self.site.on(node, "systemctl stop mainstayd && find /etc/mainstay /var/lib/mainstay -mindepth 1 -delete")
+
+    def test_an_older_directory_gives_no_new_host_a_disabled_token(self):
+        site = self.site
+        self.protect()
+        self.shell("cp -a plant old", "cp -a plant twin", "cp -a plant personal", "cp plant/token leaked")
+        (site.place / "alice").write_text(site.tool("token", "create", "alice", "--role", "admin").stdout)
+        self.shell("cp alice plant/token", "cp alice personal/token", "sed -i /bootstrap_token_hash/d plant/node-?.toml")
+        self.deploy(0, "all nodes are ready")
+        self.assertEqual([7] * 3, self.statuses("leaked"))
+        self.assertEqual(0, site.tool("backup", "run", "--full", "--wait").returncode)
+
+        self.replace_hosts(3)
+        for words in ([], ["--restore", "--replace"]):
+            self.deploy(4, f"was retired on {HOSTS[1]}", "no host was changed", words=["--directory", "old", *words])
+        self.assertFalse(site.file(3, CONFIGURATION).exists())
+
+        self.replace_hosts(*HOSTS)
+        self.deploy(0, "Use the new one in", "restored the cluster plant", words=["--directory", "old", "--restore"])
+        self.assertEqual([[7] * 3, [0] * 3, [0] * 3], [self.statuses(token) for token in ("leaked", "old/token", "alice")])
+        site.deploy("--directory", "twin")
+        self.assertEqual([7] * 3, self.statuses("leaked"))
+
+        self.replace_hosts(*HOSTS)
+        self.shell("cp old/deployment.json personal")
+        self.deploy(0, "Use the admin token in", "restored the cluster plant", words=["--directory", "personal", "--restore"])
+        self.assertEqual([[7] * 3, [7] * 3, [0] * 3], [self.statuses(token) for token in ("leaked", "old/token", "alice")])
+
     def test_an_edited_host_without_a_history_takes_no_other_token_unconfirmed(self):
         site, new = self.site, hashlib.sha256(b"a new token").hexdigest()
         self.shell(*(f"echo '# edited' >>{host}/{CONFIGURATION} && rm {host}/etc/mainstay/.deploy/history" for host in HOSTS.values()))
