@@ -51,6 +51,7 @@ format = "json"
 [[export]]
 collection = "orders"
 mapping = "wms-order.json"
+where = {}
 )";
 
 constexpr const char* erp_mapping = R"({

@@ -47,6 +47,7 @@ messages = "events"
 [[export]]
 collection = "orders"
 mapping = "mes-job.json"
+where = {{}}
 )";
 
 constexpr const char* mes_report_mapping = R"({

@@ -42,11 +42,7 @@ def add_to_tables(text, names, setting, value):
 
 def with_filters(text):
     """Lets each export that must state `where` keep all of its records."""
-    definition = tomllib.loads(text)
-    selected = {pointer for one in definition.get("export", []) for pointer, value in one.get("where", {}).items() if value != "false"}
-    names = "purchase_orders"
-    if definition["kind"] == "edi" or selected & {"/party", "/customer", "/supplier", "/own_order"}:
-        names += "|orders|shipments|receipts|order_responses|stock_reports|parties"
+    names = "orders|purchase_orders|shipments|receipts|order_responses|stock_reports|parties"
 
     def filtered(table):
         lacks_filter = re.search(rf'(?m)^collection = "({names})"', table[2]) and not re.search(r"(?m)^where\b", table[2])

@@ -47,29 +47,13 @@ std::optional<WallTime> since_setting(Table& in) {
   return std::nullopt;
 }
 
-// Returns whether the definition shows that the external system belongs to one customer or
-// supplier. An EDI adapter names its partner, and any other does so in the filter of an export or a
-// reconciliation.
-bool serves_one_partner(const AdapterDefinition& definition) {
-  const auto selects_party = [](const std::pair<std::string, std::string>& condition) {
-    const auto& [pointer, value] = condition;
-    return pointer == "/party" || pointer == "/customer" || pointer == "/supplier" ||
-           (pointer == "/own_order" && value == "true");
-  };
-  const auto has_party_filter = [&](const auto& one) {
-    return std::ranges::any_of(one.where, selects_party);
-  };
-  return definition.kind == "edi" || std::ranges::any_of(definition.exports, has_party_filter) ||
-         std::ranges::any_of(definition.reconciles, has_party_filter);
-}
-
-// Returns whether an export of this collection must state `where`. A purchase order is addressed to
-// one supplier, so that applies to it in every adapter.
-bool needs_filter(const AdapterDefinition& definition, std::string_view collection) {
-  constexpr std::string_view with_party[] = {"orders",          "shipments",     "receipts",
-                                             "order_responses", "stock_reports", "parties"};
-  return collection == "purchase_orders" ||
-         (std::ranges::contains(with_party, collection) && serves_one_partner(definition));
+// Returns whether the records of this standard collection belong to a customer or supplier. Their
+// export must state `where`, because a partner's adapter may look exactly like the ERP's.
+bool belongs_to_partners(std::string_view collection) {
+  constexpr std::string_view with_party[] = {"orders",   "purchase_orders", "shipments",
+                                             "receipts", "order_responses", "stock_reports",
+                                             "parties"};
+  return std::ranges::contains(with_party, collection);
 }
 
 // Parses one definition. A Table reads the settings of one TOML table. It remembers an invalid
@@ -106,7 +90,6 @@ class Parser {
     TRY(each(top, "reconcile", [this](const std::string& where, const Value& value) {
       return parse_reconcile(where, value);
     }));
-    require_filters(text);
     TRY(top.finish());
     if (!out_.source && out_.exports.empty() && out_.reconciles.empty())
       return fail(Errc::invalid_argument,
@@ -271,6 +254,7 @@ class Parser {
         if (!json::check_pointer(pointer))
           in.problem(name, "'" + pointer + "' is not a valid JSON pointer");
     }
+    if (belongs_to_partners(out.collection) && in.find("where") == nullptr) require_filter(out);
     if (!is_mapped && !unmapped_.insert(out.collection).second)
       in.problem("mapping", "is required for the second export of a collection");
     TRY(in.finish());
@@ -289,24 +273,17 @@ class Parser {
     return {};
   }
 
-  // REQUIRES: all exports and reconciliations of the definition `text` are parsed.
-  void require_filters(const Value& text) {
-    for (std::size_t i = 0; i < out_.exports.size(); ++i) {
-      const ExportDefinition& one = out_.exports[i];
-      if (!needs_filter(out_, one.collection) ||
-          text.find("export")->items()[i].find("where") != nullptr)
-        continue;
-      const bool has_party = one.takes_instruction || one.collection == "parties";
-      std::string advice =
-          "Name the partner whose documents the external system may get. If it may get those of "
-          "all partners, write where = {}.";
-      if (!has_party)
-        advice +=
-            " If the records lack this field, set input = \"instruction\" and select by /party.";
-      out_.missing.add("the [[export]] of " + one.collection, advice,
-                       fmt::format(R"(where = {{"/{}" = "PARTNER"}})",
-                                   has_party ? "party" : party_field(one.collection)));
-    }
+  void require_filter(const ExportDefinition& exported) {
+    const bool has_party = exported.takes_instruction || exported.collection == "parties";
+    std::string advice =
+        "Name the partner whose documents the external system may get. If it may get those of "
+        "all partners, write where = {}.";
+    if (!has_party)
+      advice +=
+          " If the records lack this field, set input = \"instruction\" and select by /party.";
+    out_.missing.add("the [[export]] of " + exported.collection, advice,
+                     fmt::format(R"(where = {{"/{}" = "PARTNER"}})",
+                                 has_party ? "party" : party_field(exported.collection)));
   }
 
   Result<void> parse_reconcile(const std::string& where, const Value& value) {

@@ -65,7 +65,7 @@ class Hub(contextlib.ExitStack):
         if system == "wms":
             for one in "shipping_order", "order_change":
                 text += f'[[settings.out]]\ntype = "{one}"\nname = "{one}_{{key}}.json"\nformat = "json"\n'
-            text += '[[export]]\ncollection = "orders"\nmapping = "wms_order.json"\ninput = "instruction"\n'
+            text += '[[export]]\ncollection = "orders"\nmapping = "wms_order.json"\ninput = "instruction"\nwhere = {}\n'
         return text + '[source]\npoll = "100ms"\n[source.types]\n' + "".join(
             f'{one} = {declared_type(f"{one}.json", (EXAMPLES / f"{mapping}.json").read_text())}\n'
             for one, mapping in zip(types, mappings))

@@ -382,7 +382,7 @@ class Recalls(Plant):
         (self.adapters / "sink.json").write_text(json.dumps({
             "mapping": "sink", "version": 1, "effects": [{"type": "o", "key": "/order", "document": {"order": "/order"}}]}))
         for name, rest in (("sink", 'out = [{type = "o", name = "{key}.json", format = "json"}]\n'
-                                    '[[export]]\ncollection = "orders"\nmapping = "sink.json"\n'),
+                                    '[[export]]\ncollection = "orders"\nmapping = "sink.json"\nwhere = {}\n'),
                            ("wms", 'arrival = "rename"\nin = [{type = "a", pattern = "*", format = "ndjson"}]\n'
                                    '[source]\ntypes = {a = {mapping = "wms_shipment.json", messages = "events"}}\n')):
             (self.cluster.directory / name / "in").mkdir(parents=True)
@@ -409,7 +409,7 @@ class ConnectedPlant(Plant):
             'in = [{type = "i", pattern = "*", format = "json", rows = "/rows", split = "row"}]\n'
             'out = [{type = "o", name = "{key}.json", format = "json"}]\n[source]\npoll = "100ms"\n'
             f'types = {{i = {declared_type("in.json", (self.adapters / "in.json").read_text())}{more_types}}}\n'
-            + (f'[[export]]\ncollection = "{exported}"\nmapping = "out.json"\n' if exported else ""))
+            + (f'[[export]]\ncollection = "{exported}"\nmapping = "out.json"\nwhere = {{}}\n' if exported else ""))
 
     def deliver(self, name, *rows, cut=None):
         (self.folder / "upload").write_text(json.dumps({"rows": rows})[:cut])

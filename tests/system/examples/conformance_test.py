@@ -11,6 +11,7 @@ import re
 import subprocess
 import unittest
 
+from tests.compat.declarations import with_filters
 from tests.system.crash_kit.kinds.edi_counterpart import interchange
 from tests.system.examples import vendors
 from tests.system.examples.examples_test import EXAMPLES, sample_of
@@ -107,15 +108,17 @@ def shipment(number, order, status, lots):
 class OrderTest(ExamplePlant):
     def definitions(self):
         """All ERPs run at once. So none can have the name "erp", and each exports only what belongs to its own order."""
-        texts = {name: self.definition(name, reads=True) for name in ORDERS if name != "tryton"}
+        selects_all = re.compile(r"(?m)^where = {}.*\n")
+        texts = {name: selects_all.sub("", self.definition(name, reads=True)) for name in ORDERS if name != "tryton"}
         polls = "".join(f'[[settings.poll]]\ntype = "{kind}"\npath = "/{kind}"\npaging = "none"\n'
                         for kind in ("order", "production_order"))
         tryton = re.sub(r'(collection = "orders"\n.*\n(input.*\n)?)(where.*\n)?', r'\1where = {"/order" = "tryton"}\n',
-                        self.definition("erp", system="tryton"))
+                        selects_all.sub("", self.definition("erp", system="tryton")))
         texts["tryton"] = (f'{tryton}{polls}[source]\npoll = "150ms"\n'
                            'types.order = {mapping = "erp_order.json", messages = "states", newer = "sequence"}\n'
                            'types.production_order = {mapping = "erp_production_order.json", messages = "states", newer = "sequence"}\n')
-        texts = {name: text.replace('= "shipments"\n', f'= "shipments"\nwhere = {{"/order" = "{name}"}}\n') for name, text in texts.items()}
+        texts = {name: with_filters(text.replace('= "shipments"\n', f'= "shipments"\nwhere = {{"/order" = "{name}"}}\n'))
+                 for name, text in texts.items()}
         self.files = {name: text.replace('"equals": "erp"', '"exists": true') for name, text in self.files.items()}
         return texts | {name: self.definition(name).replace('= "erp"', f"= {ORDERS}") for name in [*WAREHOUSES, "mes", "warehouse"]}
 

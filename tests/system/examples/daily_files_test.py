@@ -105,7 +105,8 @@ class DailyFiles(ExamplePlant):
     def test_changing_a_contract_sends_nothing_and_a_second_part_is_then_held(self) -> None:
         def define(identity: str, shipment: str) -> dict[str, str]:
             return {"depot": f'kind = "file"\nsource = {{poll = "100ms", types = {{shipment = {shipment}}}}}\n'
-                             f'export = [{{collection = "shipments"}}]\n[settings]\ndirectory = "{self.directory / "depot"}"\n'
+                             f'export = [{{collection = "shipments", where = {{}}}}]\n'
+                             f'[settings]\ndirectory = "{self.directory / "depot"}"\n'
                              f'arrival = "rename"\nidentity = "{identity}"\nin = [{{type = "shipment", pattern = "*", format = "json"}}]\n'
                              'out = [{type = "shipments", name = "{key}.json", format = "json"}]\n'}
 

@@ -230,7 +230,7 @@ class Mill(ExamplePlant):
         texts["partner"] = texts["partner"].replace('"/party" = "PARTNER"', '"/party" = ["PARTNER", "C-100"]')
         for name, exported in (("progress", ("orders", "production_orders")), ("books", ("shipments",))):
             texts[name] = f'kind = "http"\n[settings]\nurl = "{self.url}/{name}"\nidempotent = true\n' + "".join(
-                f'[[settings.out]]\ntype = "{one}"\npath = "/sent"\n[[export]]\ncollection = "{one}"\n' for one in exported)
+                f'[[settings.out]]\ntype = "{one}"\npath = "/sent"\n[[export]]\ncollection = "{one}"\nwhere = {{}}\n' for one in exported)
         texts["books"] += 'mapping = "books.json"\ninput = "instruction"\n'
         self.files["books.json"] = json.dumps({"mapping": "books", "version": 1, "effects": [{
             "type": "shipments", "key": "/shipment",

@@ -32,6 +32,7 @@ mapping = "out.json"
 [[export]]
 collection = "orders"
 mapping = "out.json"
+where = {}
 [[reconcile]]
 name = "stock"
 collection = "parts"

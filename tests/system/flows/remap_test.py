@@ -14,7 +14,7 @@ from .hub_view import HubView
 
 OPTIONS = argparse.Namespace(build="build/check")
 DEFINITION = """kind = "file"
-export = [{collection = "orders", mapping = "out.json", input = "instruction"}]
+export = [{collection = "orders", mapping = "out.json", input = "instruction", where = {}}]
 [source]
 poll = "200ms"
 messages_max = 2

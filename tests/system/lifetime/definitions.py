@@ -74,7 +74,7 @@ def depot(flags, receiver, exports):
     added = "".join(_export(name) + ALL_EARLIER for name in sorted(exports))
     return {"depot-order.json": json.dumps({"mapping": "depot-order", "version": 1, "effects": orders, "trace": "/order"}),
             "row.json": json.dumps({"mapping": "row", "version": 1, "effects": [ROW]}),
-            "depot.toml": settings + EFFECTS + _export("orders", "depot-order.json") + added}
+            "depot.toml": with_filters(settings + EFFECTS + _export("orders", "depot-order.json") + added)}
 
 
 def report(name, directory):

@@ -110,31 +110,15 @@ TEST_F(NewExportTest, ACorrectionOfASkippedBookingIsADeadLetter) {
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("earlier booking")));
 }
 
-TEST_F(NewExportTest, AnAdapterForOnePartnerStatesWhichDocumentsItGets) {
-  const std::string for_one = "{collection='orders',where={'/party'='C'}},";
-  for (const auto& [kind, exports] : std::initializer_list<std::pair<std::string, std::string>>{
-           {"edi", "{collection='shipments'}"},
-           {"file", "{collection='purchase_orders'}"},
-           {"http", for_one + "{collection='shipments'}"}})
-    EXPECT_THAT(missing_in(kind, exports), HasSubstr("where = ")) << exports;
-  EXPECT_EQ(missing_in("edi", "{collection='shipments',where={}},{collection='items'}"), "");
-  EXPECT_EQ(missing_in("file", "{collection='orders'},{collection='shipments'}"), "");
-}
-
-TEST_F(NewExportTest, AReconciliationWithOneCustomerShowsThatTheAdapterServesOnlyThatPartner) {
-  const auto is_complete = [](const std::string& where) {
-    const auto text =
-        config::read_table("a",
-                           "kind='http'\nexport=[{collection='orders'}]\n"
-                           "reconcile=[{name='orders',collection='orders',mapping='m',where={" +
-                               where + "}}]");
-    const auto read = [](const std::string&) -> Result<std::string> {
-      return R"({"mapping":"m","version":1,"records":[{"collection":"orders","key":"/id","value":{"order":"/id"}}]})";
-    };
-    return parse_definition("a", text.value(), read).value().missing.check().has_value();
-  };
-  EXPECT_FALSE(is_complete("'/customer'='C'"));
-  EXPECT_TRUE(is_complete("'/warehouse'='W'"));
+TEST_F(NewExportTest, EveryExportOfPartnersDocumentsStatesWhichItSends) {
+  for (const std::string kind : {"edi", "file", "http"})
+    for (const std::string collection : {"orders", "purchase_orders", "shipments", "receipts",
+                                         "order_responses", "stock_reports", "parties"}) {
+      const std::string exported = "{collection='" + collection + "'";
+      EXPECT_THAT(missing_in(kind, exported + "}"), HasSubstr("where = ")) << collection;
+      EXPECT_EQ(missing_in(kind, exported + ",where={}},{collection='items'}"), "");
+      EXPECT_EQ(missing_in(kind, exported + ",where={'/party'='C'}}"), "");
+    }
 }
 
 }  // namespace
