@@ -185,7 +185,7 @@ void Exporter::plan_export(ExportPlan plan, const ExportDefinition& exported, co
   if (change.cause == ExportCause::retry && !one.is_waiting()) return;
   const record::Record& record = plan.version.record;
   if (change.cause != ExportCause::feed || record.revision != record.created_revision)
-    plan.sent_keys = sent_keys_of(plan, exported);
+    plan.sent_keys = sent_keys_of(plan, exported, std::ranges::contains(added_, &exported));
   const std::size_t planned = plan.actions.size();
   const auto report = exported.takes_instruction ? Result<ExportReport>{export_instruction(one)}
                                                  : export_record(one);

@@ -8,6 +8,7 @@
 #include <ranges>
 #include <set>
 
+#include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
@@ -25,8 +26,8 @@ constexpr std::size_t paired_versions_max = 100;
 
 class KeyPairing {
  public:
-  KeyPairing(const ExportPlan& plan, const ExportDefinition& exported)
-      : plan_{plan}, exported_{exported} {}
+  KeyPairing(const ExportPlan& plan, const ExportDefinition& exported, bool is_added)
+      : plan_{plan}, exported_{exported}, is_added_{is_added} {}
 
   SentKeys run() && {
     if (!read_history()) return {};
@@ -71,7 +72,10 @@ class KeyPairing {
          ++i, version = version_before(plan_.view, *version)) {
       if (version->record.tombstone) continue;
       std::vector<MappedEffect> effects = map(exported_, *version);
-      if (effects.empty()) continue;
+      if (effects.empty()) {
+        skipped_.push_back(order_of(placement::region_role(plan_.view), version->record));
+        continue;
+      }
       if (std::ranges::all_of(effects, std::bind_front(&KeyPairing::is_used, this))) return false;
       history_.push_back({*version, std::move(effects)});
     }
@@ -124,13 +128,28 @@ class KeyPairing {
     return nullptr;
   }
 
-  // Returns whether the mapping that made `row` has given up its type, and has added that of
+  // Returns whether this export's mapping has taken the place of the one that made `row`. An export
+  // that was added, that began later, or that sends only a later state has another purpose.
+  bool replaces_mapping(const Output& source, const EffectRow& row) const {
+    const SourceOrder paired = order_of(placement::region_role(plan_.view), source.version.record);
+    const auto is_between = [&](const SourceOrder& one) {
+      return one >= row.source_order() && one < paired;
+    };
+    return !is_added_ && time_of(row.created).value_or(plan_.now) >= exported_.since &&
+           std::ranges::none_of(skipped_, is_between);
+  }
+
+  // Returns whether the export that made `row` has given up its type, and has added that of
   // `effect` instead.
-  bool replaces_type(const MappedEffect& effect, const EffectRow& row) const {
-    const Mapping& mapping = *exported_.mapping;
-    return row.mapping.starts_with(mapping.name() + "@") &&
-           !std::ranges::contains(mapping.effect_types(), row.type) &&
-           !sent_types_.contains(effect.type);
+  bool replaces_type(const Output& source, const MappedEffect& effect, const EffectRow& row) const {
+    const auto keeps_type = [&row](const ExportDefinition& one) {
+      return one.collection == row.source_collection &&
+             std::ranges::contains(one.mapping->effect_types(), row.type);
+    };
+    if (sent_types_.contains(effect.type)) return false;
+    if (row.mapping.starts_with(exported_.mapping->name() + "@")) return !keeps_type(exported_);
+    return std::ranges::none_of(plan_.definition.exports, keeps_type) &&
+           replaces_mapping(source, row);
   }
 
   // Pairs the operations of one type that one version has caused with that version's unused keys.
@@ -145,7 +164,7 @@ class KeyPairing {
     if (sent.empty()) return;
     std::vector<MappedEffect> unused = source.effects;
     std::erase_if(unused, [&](const MappedEffect& one) {
-      return (one.type != type && !replaces_type(one, sent.front())) || is_used(one);
+      return (one.type != type && !replaces_type(source, one, sent.front())) || is_used(one);
     });
     for (std::size_t i = 0; i < unused.size() && !sent.empty(); ++i) {
       const EffectRow& row = sent[std::min(i, sent.size() - 1)];
@@ -162,7 +181,9 @@ class KeyPairing {
 
   const ExportPlan& plan_;
   const ExportDefinition& exported_;
+  const bool is_added_;
   std::vector<Output> history_;
+  std::vector<SourceOrder> skipped_;  // The versions of which the mapping makes no operation.
   std::set<std::string> sent_types_;
   SentKeys keys_;
 };
@@ -194,11 +215,11 @@ void scan_operations_of(const record::StateReader& view, const std::string& adap
                   });
 }
 
-SentKeys sent_keys_of(const ExportPlan& plan, const ExportDefinition& exported) {
+SentKeys sent_keys_of(const ExportPlan& plan, const ExportDefinition& exported, bool is_added) {
   bool is_unsent = true;
   scan_operations_of(plan.view, plan.adapter, plan.version,
                      [&is_unsent](const EffectRow&) { return is_unsent = false; });
-  return is_unsent ? SentKeys{} : KeyPairing{plan, exported}.run();
+  return is_unsent ? SentKeys{} : KeyPairing{plan, exported, is_added}.run();
 }
 
 }  // namespace mainstay::integration

@@ -24,6 +24,12 @@ struct SentKeysTest : ExportLab {
     EXPECT_THAT(letters(), IsEmpty());
   }
 
+  // Returns another mapping, whose type differs from that of the default mapping.
+  static std::string issue_mapping(const std::string& more = "") {
+    return R"({"mapping":"other","version":1,"effects":[{"type":"issue",)" + more +
+           R"("key":{"$format":"issue/{/shipment}"},"document":{"n":"/lines/0/shipped"}}]})";
+  }
+
   const std::string posting = R"("key":"/shipment","document":{"n":"/lines/0/shipped"})";
 };
 
@@ -151,6 +157,35 @@ TEST_F(SentKeysTest, AMappingThatRenamesItsTypeDoesNotBookAShipmentAgain) {
   ship({line("BOLT", "4", "C62")});
   EXPECT_THAT(sent(), IsEmpty());
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+}
+
+TEST_F(SentKeysTest, AnotherMappingWithAnotherTypeDoesNotBookAShipmentAgain) {
+  start_shipped();
+  start_own("shipments", issue_mapping(), "input='instruction'");
+  for (const char* fields : {R"({"tracking":"1"})", R"({"tracking":"2"})"}) {
+    patch("shipments", "wms/S", fields);
+    expire_history();
+    expect_quiet();
+  }
+  ship({line("BOLT", "4", "C62")});
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+}
+
+TEST_F(SentKeysTest, AnOperationForALaterStateReplacesNoEarlierOne) {
+  start_shipped();
+  start_own("shipments", issue_mapping(R"("when":{"value":"/tracking","exists":true},)"));
+  patch("shipments", "wms/S", R"({"tracking":"1"})");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("issue/S")));
+}
+
+TEST_F(SentKeysTest, AnAddedExportDoesNotReplaceOneThatWasRemovedEarlier) {
+  start_shipped();
+  start_own("items", "");
+  put_box();
+  sent();
+  start_own("shipments", issue_mapping(), "input='instruction'");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("issue/S")));
 }
 
 }  // namespace
