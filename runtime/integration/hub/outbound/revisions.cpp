@@ -35,6 +35,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
@@ -175,6 +176,15 @@ bool may_book_twice(const ExportPlan& plan) {
   };
   return (moved_field(collection) != nullptr || collection == "production_reports") &&
          !std::ranges::all_of(plan.definition.exports, replaces);
+}
+
+// Returns whether the definition declares that the external system books each revision.
+bool books_each_revision(const ExportPlan& plan) {
+  const auto holds = [&plan](const ExportDefinition& exported) {
+    return exported.collection == plan.version.collection &&
+           exported.changed_bookings == ChangedBookings::hold;
+  };
+  return is_booking(plan.version) && std::ranges::any_of(plan.definition.exports, holds);
 }
 
 // Returns whether the external system already had the operation. The SQL adapters state this in the
@@ -341,8 +351,10 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
   if (has_lost_operations(plan.view, plan.adapter) &&
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
     // A blind adapter avoids the collision by beginning another series. It does so once after each
-    // loss, and again after continuing from an undone revision.
-    if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
+    // loss, and again after continuing from an undone revision. If each revision is a booking, the
+    // first keeps its number, by which the external system recognizes a repetition.
+    const bool may_jump = is_blind && (next > 1 || !books_each_revision(plan));
+    if (may_jump && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
       next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
     // Any other adapter detects the collision during delivery. The state `unknown` makes the
     // delivery worker look the key up in the external system before it sends the revision. No

@@ -102,6 +102,22 @@ TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
 }
 
+TEST_P(RevisionsTest, ABookingThatWaitsThroughASecondRestoreIsBookedOnce) {
+  north.declare("production_reports");
+  definition.exports[0].collection = "production_reports";
+  definition.exports[0].since = WallTime{};
+  definition.exports[0].changed_bookings = ChangedBookings::hold;
+  deliver(north);
+  restore(record::MemoryState{north.state});
+  north.put("production_reports", "A", R"({"id":"A","state":"a"})");
+  const record::MemoryState backup = north.state;
+  deliver(north, 3);
+  restore(backup);
+  deliver(north, 3);
+  EXPECT_THAT(blind.states, ElementsAre("a"));
+  EXPECT_EQ(blind.last_key, "ship/A/1");
+}
+
 TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreSkipsTheLostNumbers) {
   change(north, "a");
   const record::MemoryState backup = north.state;
