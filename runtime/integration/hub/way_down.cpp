@@ -3,30 +3,9 @@
 #include <algorithm>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/canonical/item_factors.hpp"
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 
 namespace mainstay::integration {
-
-Result<bool> remove_rows_of_version_five(cluster::Port& port) {
-  record::Command command;
-  {
-    TRY_ASSIGN(const auto view, port.view());
-    for (const std::string_view prefix : {beginning_prefix, std::string_view{item_factors_prefix}})
-      record::scan_rows(
-          *view, hub::states, std::string{prefix}, [&](std::string_view key, const json::Value&) {
-            command.actions.push_back(record::remove_action(hub::states, std::string{key}));
-            return command.actions.size() < commit_actions_max;
-          });
-  }
-  if (command.actions.empty()) return false;
-  TRY_ASSIGN(const record::Outcome outcome, port.commit(std::move(command)));
-  // Another worker may have removed the same rows.
-  return !outcome.refused || outcome.refused == Errc::not_found;
-}
 
 std::vector<EventSetting> event_settings(const AdapterDefinition& definition) {
   std::vector<EventSetting> found;

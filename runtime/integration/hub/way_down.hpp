@@ -1,10 +1,9 @@
-// Prepares the hub for a downgrade to a release that does not support some of its rows or settings.
+// Names the rows and settings of the hub that an older cluster version or release does not support.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "runtime/cluster/port.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/record/versions/version.hpp"
 
@@ -13,10 +12,6 @@ namespace mainstay::integration {
 // From this cluster version on, `hub-states` holds two more kinds of rows: the lists of source rows
 // that predate an adapter's first start, and the former unit conversion factors of items.
 inline constexpr record::ClusterVersion beginnings_version = 5;
-
-// Removes one batch of the rows that `beginnings_version` introduced, and returns whether it
-// removed any. A standby region cannot remove them. Errors: those of the port.
-Result<bool> remove_rows_of_version_five(cluster::Port& port);
 
 // A setting that release 0.9.0 rejects, and without which the hub holds some event.
 struct EventSetting {

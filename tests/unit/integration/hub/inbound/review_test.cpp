@@ -1,11 +1,9 @@
 // Tests the reviews, in which a source reads old rows again: the listing of rows that precede its
-// first start, and the periodic look-back for missed changes. Also tests the downgrade from cluster
-// version 5.
+// first start, and the periodic look-back for missed changes.
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
 namespace mainstay::integration {
@@ -161,23 +159,6 @@ TEST_F(ReviewTest, OutboxRowsThatWereSkippedBeforeVersionFiveStayOut) {
   restore();
   work();
   EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");
-}
-
-TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
-  poll(R"(,"done":"Y")");
-  set("A", "old");
-  announce("B", "read");
-  has_five = false;
-  work();
-  const std::size_t rows = cluster.count(hub::states);
-  for (int round = 0; round < 2; ++round) {
-    has_five = true;
-    work();
-    EXPECT_TRUE(precedes_beginning(cluster.state, "erp", table["A"]));
-    for (int i = 0; i < 300; ++i) cluster.put(hub::states, "%factors/" + std::to_string(i), "{}");
-    for (int batch = 0; remove_rows_of_version_five(cluster).value(); ++batch) ASSERT_LT(batch, 2);
-    EXPECT_EQ(cluster.count(hub::states), rows);
-  }
 }
 
 TEST_F(ReviewTest, AMissedChangeIsAppliedWithinADay) {
