@@ -398,20 +398,14 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
     if (run.plan)
       return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
                                   steering.plan);
-    // Before a rollback, print the warnings of a node's dry run. If there are none, print the
-    // warnings that this tool knows for the two releases.
+    // Before a rollback, print the warnings of a node's dry run.
     if (std::string_view{steering.name} == "rollback") {
       TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
       const json::Value* plan = state.find("upgrade");
       if (plan != nullptr && text_of(*plan, "state") == "ended" && text_of(*plan, "why").empty())
         print_notice(run, "the last upgrade is finalized. To undo it, use `mainstay downgrade`");
-      else if (const auto preview = post_json(run, "/v1/upgrade/back?dry_run=true", "");
-               preview &&
-               std::ranges::any_of(items_at(*preview, "effects"),
-                                   [](const json::Value& one) { return flag_at(one, "warning"); }))
+      else if (const auto preview = post_json(run, "/v1/upgrade/back?dry_run=true", ""))
         print_plan_warnings(run, *preview);
-      else if (plan != nullptr && text_of(*plan, "state") != "ended")
-        print_release_warnings(run, text_of(*plan, "to"), text_of(*plan, "from"));
     }
     TRY_ASSIGN(
         const json::Value answer,
