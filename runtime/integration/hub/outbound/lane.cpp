@@ -205,11 +205,8 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
   }
   waiting.due = std::max(waiting.due, quiet_at_);
   if (restored_ != 0 && looks_up(waiting) && !has_key_locks(adapter_) &&
-      may_repeat_lost_operation(view, waiting.row)) {
-    const Millis left =
-        left_of_lost_calls(view, epoch_.adapter, call_lasts_at_most(), port_.wall());
-    waiting.due = std::max(waiting.due, port_.monotonic() + left);
-  }
+      may_repeat_lost_operation(view, waiting.row))
+    waiting.due = std::max(waiting.due, lost_calls_end_);
   subjects_[waiting.row.subject].insert(position);
   positions_.emplace(key, position);
   effects_.emplace(position, std::move(waiting));
@@ -241,6 +238,8 @@ Result<void> Lane::load() {
   feed_.begin(*view);
   role_ = placement::region_role(*view);
   restored_ = restored_at(*view, role_);
+  lost_calls_end_ = port_.monotonic() +
+                    left_of_lost_calls(*view, epoch_.adapter, call_lasts_at_most(), port_.wall());
   has_short_wait_ = false;
   // After a take-over, the lane waits until the other region's calls can no longer take effect.
   if (role_.take_over && role_.take_over->at) {

@@ -218,6 +218,8 @@ class Lane {
   placement::RegionRole role_;  // The region's role when the operations were loaded.
   // After a take-over, calls of the other region can take effect until this time.
   MonotonicTime quiet_at_{};
+  // After a restore, calls of the lost cluster can take effect until this time.
+  MonotonicTime lost_calls_end_{};
   // After a take-over, the lane normally waits for the longest possible call of the other region.
   // This flag is set if a shorter wait, based on the arbiter's lease (call_window.hpp), has set
   // `quiet_at_`. An operation that the other region marked as `sent` then needs no further wait.
