@@ -141,6 +141,11 @@ test('a replay overwrites a later change only after a confirmation', async () =>
   await act(panel, 'Replay and overwrite');
   await see(panel, 'The message has been processed');
   assert.equal(await note(), 'earlier');
+
+  // The depot's mapping has one operation key for each order, so the overwrite is held. Later tests count the depot's dead letters.
+  const [held] = await until(async () => (await lettersOf('depot', {})).length > 0 && lettersOf('depot', {}));
+  assert.match(held.reason, /order\/O-1.*already used/);
+  await api('POST', `v1/adapters/depot/letters/-/discard?letter=${encodeURIComponent(held.letter)}`);
 });
 
 test('a paused adapter shows its backlog', async () => {
@@ -302,6 +307,7 @@ test('an unknown outcome is listed until the external system responds, and a rej
 
 test('a partner rejects an operation and its replay, and the discarded order never counts as delivered', async () => {
   await openShop();
+  assert.deepEqual(await lettersOf('depot', {}), []);
   await lab.call('shop_sends', 'blocked', [order('X-2', 'pcs', 'reject')]);
   const page = await open('#/overview', { role: 'operator' });
   await see(page.locator('.verdict:not(.tone-ok) .finding'), 'adapter depot');
