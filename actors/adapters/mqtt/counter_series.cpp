@@ -31,6 +31,7 @@ Decimal decimal_sum(const Decimal& a, const Decimal& b) {
   return a.plus(b).value_or(a);
 }
 
+// Returns the width of a data type that can overflow, or 0.
 unsigned bits_of(DataType type) {
   if (type == DataType::int8 || type == DataType::uint8) return 8;
   if (type == DataType::int16 || type == DataType::uint16) return 16;
@@ -254,7 +255,9 @@ void CounterSeries::enter(const std::string& context, CounterReadings& readings,
 //   1. The first change since the order began shows that the old value was only stale.
 //   2. The value rises without having been 0, or it wraps, which adds the type's range.
 //   3. The counter is cleared for the current order, or between two orders.
-//   4. The value falls as a reset (the old value is added) or as a correction (same offset).
+//   4. The value falls as a reset, so the old value is added.
+//   5. Falls are no resets, so the counter has moved the shorter way around its type's range. It
+//      has overflowed, or it was corrected (same offset).
 bool CounterSeries::step(const std::string& counter, const CounterReading& reading,
                          bool falls_are_resets) {
   const Decimal& value = reading.value;
@@ -276,8 +279,13 @@ bool CounterSeries::step(const std::string& counter, const CounterReading& readi
   }
   const bool is_cleared = has_fallen && (value.is_zero() || reading.follows_zero) &&
                           (before.carried || value < before.inherited || order() == no_order);
+  const unsigned bits = bits_of(reading.type);
+  const Decimal range{Decimal::Units{1} << bits, 0};
+  const Decimal fall = decimal_sum(before.value, value.negated());
   if (is_cleared || falls_are_resets)
     count = {value, decimal_sum(before.offset, before.value)};
+  else if (bits != 0 && decimal_sum(fall, fall) > range)
+    count.offset = decimal_sum(count.offset, range);
   else if (has_fallen)
     correct(before.value, value);
   return !is_cleared;

@@ -40,6 +40,13 @@ TEST(CounterSeries, AnOverflowContinuesTheTotal) {
   EXPECT_EQ(last_total({250, 2, 255, 1}, DataType::uint8), 513);
 }
 
+TEST(CounterSeries, ACounterThatIsNeverResetMayOverflowDuringALongGap) {
+  EXPECT_EQ(last_total({65'000, 464}, DataType::uint16, false), 66'000);
+  EXPECT_EQ(last_total({40'000, 7'000, 7'010}, DataType::uint16, false), 72'546);
+  EXPECT_EQ(last_total({40'000, 8'000}, DataType::uint16, false), 8'000) << "the shorter way";
+  EXPECT_EQ(last_total({65'000, 464}, DataType::int64, false), 464);
+}
+
 TEST(CounterSeries, AResetKeepsWhatWasCounted) {
   EXPECT_EQ(last_total({100, 0, 7}), 107);
   EXPECT_EQ(last_total({100, 3, 7, 0, 1}), 108);
