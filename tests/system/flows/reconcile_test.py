@@ -59,7 +59,7 @@ class Reconcile(FlowCase):
     def passed(self, made, adapter, name, since):
         """The row, when it passed and everything up to `since` is verified."""
         row = made.hub.records("hub-reconciliations").get(f"{adapter}/{name}")
-        return row and row["passed"] and row["verified_through"] > since and row
+        return row and row["passed"] and row.get("verified_through", "") > since and row
 
     @staticmethod
     def now():
