@@ -1,4 +1,4 @@
-import { Fragment, type ReactNode, useEffect, useId } from 'react';
+import { Fragment, type ReactNode, useEffect, useId, useRef } from 'react';
 import type { Loaded } from '../api/polling';
 import { formatNumber } from '../base/format';
 import { Icon } from './icon';
@@ -133,8 +133,16 @@ export function Facts({ items }: { items: (readonly [ReactNode, ReactNode])[] })
 }
 
 export function Tabs({ label, items }: { label: string; items: (Link & { current: boolean; count?: number; more?: boolean })[] }) {
+  const bar = useRef<HTMLElement>(null);
+  // On a phone, the current tab may lie beyond the edge. A badge that appears later moves it again.
+  const layout = items.map(({ current, count }) => `${current} ${count !== undefined}`).join();
+  useEffect(() => {
+    const tab = bar.current?.querySelector('[aria-current]');
+    if (!bar.current || !tab) return;
+    bar.current.scrollLeft += tab.getBoundingClientRect().right - bar.current.getBoundingClientRect().right;
+  }, [layout]);
   return (
-    <nav className="tabs" aria-label={label}>
+    <nav className="tabs" aria-label={label} ref={bar}>
       {items.map((item) => (
         <a key={item.href} href={item.href} aria-current={item.current ? 'page' : undefined}>
           {item.label}

@@ -158,6 +158,8 @@ test('a paused adapter shows its backlog', async () => {
     const queue = await open('#/integration');
     await queue.getByRole('group', { name: 'From Mainstay to depot' }).getByRole('link', { name: '2 waiting' }).click();
     await see(queue, 'has not examined these changed records');
+    await visit(queue, '#/overview');
+    await see(queue, /adapters, 2 waiting to be sent/);
   } finally {
     await lab.tool('flow', 'resume', 'depot');
   }
@@ -349,6 +351,16 @@ test('a discrepancy shows both exact values, and can be accepted, reopened and r
   await see(row, theirs);
   assert.ok((await download(page)).rows.some((one) => one.Mainstay === `'${serial}` && one.shop === `'${theirs}`));
   await checkAccessibility(page);
+  await page.setViewportSize({ width: 390, height: 800 });
+  const cutOff = (all) => all.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.ariaLabel ?? 'page');
+  assert.deepEqual(await page.locator('html, .table').evaluateAll(cutOff), []);
+  await page.reload();
+  await see(row, theirs);
+  await until(async () => {
+    const { x, width } = await page.locator('.tabs [aria-current]').boundingBox();
+    return x + width <= 390;
+  });
+  await page.setViewportSize({ width: 1280, height: 800 });
 
   await button(row, 'Accept').click();
   await see(page.getByRole('dialog'), theirs);

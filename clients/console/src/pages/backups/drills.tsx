@@ -24,7 +24,7 @@ function EvidenceTable({ result: { newest, moment } }: { result: Result }) {
   ];
   const column = (title: string, evidence: Evidence | undefined) => ({
     title,
-    cell: ([, show]: (typeof facts)[number]) => (evidence ? show(evidence) : <Muted />),
+    cell: ([, show]: (typeof facts)[number]) => (evidence ? <div className="backups-fact">{show(evidence)}</div> : <Muted />),
   });
   return (
     <Table
@@ -32,7 +32,7 @@ function EvidenceTable({ result: { newest, moment } }: { result: Result }) {
       rows={facts}
       rowKey={([label]) => label}
       columns={[
-        { title: t.restored, cell: ([label]) => <span className="muted nowrap">{label}</span> },
+        { title: t.restored, phone: 'title', cell: ([label]) => <span className="muted nowrap">{label}</span> },
         column(t.latestState, newest),
         column(t.randomPoint, moment),
       ]}

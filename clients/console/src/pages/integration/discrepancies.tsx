@@ -133,6 +133,7 @@ function DiscrepancyTable({ rows, onAsked }: { rows: Discrepancy[]; onAsked: OnA
       columns={[
         {
           title: t.key,
+          phone: 'title',
           cell: ({ name, key }) => (
             <>
               <Mono>{key}</Mono>
@@ -140,7 +141,7 @@ function DiscrepancyTable({ rows, onAsked }: { rows: Discrepancy[]; onAsked: OnA
             </>
           ),
         },
-        { title: t.difference, cell: (row) => <Difference discrepancy={row} /> },
+        { title: t.difference, phone: 'line', cell: (row) => <Difference discrepancy={row} /> },
         { title: t.since, cell: ({ first }) => <Ago at={first} /> },
         {
           title: '',

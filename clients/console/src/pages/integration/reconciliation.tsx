@@ -93,8 +93,12 @@ function ReconciliationTable({ rows, onAsked }: { rows: Reconciliation[]; onAske
       rowKey={({ adapter, name }) => `${adapter}/${name}`}
       empty={<Empty title={t.none}>{t.noneHelp}</Empty>}
       columns={[
-        { title: t.name, cell: ({ adapter, name }) => <a href={links.reconciliation(adapter)}>{`${adapter} · ${name}`}</a> },
-        { title: t.result, cell: (row) => <Result row={row} /> },
+        {
+          title: t.name,
+          phone: 'title',
+          cell: ({ adapter, name }) => <a href={links.reconciliation(adapter)}>{`${adapter} · ${name}`}</a>,
+        },
+        { title: t.result, phone: 'line', cell: (row) => <Result row={row} /> },
         { title: t.equal, numeric: true, cell: ({ equal, compared }) => t.equalOf(equal, compared) },
         { title: t.inTransit, numeric: true, cell: ({ pending }) => formatNumber(pending) },
         { title: t.agreedUpTo, cell: (row) => <Time at={row.verified_through || undefined} /> },

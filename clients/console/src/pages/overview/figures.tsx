@@ -5,7 +5,7 @@ import {
 } from '../../kit';
 import type { Recovery } from '../backups/api';
 import { toneOf } from '../backups/exposure';
-import type { Flows } from '../integration/api';
+import { type Flows, isCounted, sum, waitingIn } from '../integration/api';
 import { placeOf } from './places';
 import { useTexts } from './texts';
 
@@ -93,8 +93,8 @@ function IntegrationDelay({ flows }: { flows: Loaded<Flows> }) {
   const read = ({ adapters }: Flows): Reading => {
     if (adapters.length === 0) return { value: t.noAdapters, note: t.noAdaptersNote, tone: 'neutral' };
     const delays = adapters.flatMap(({ delay_ms: delay }) => (typeof delay === 'number' ? [delay] : []));
-    const more = adapters.some(({ out }) => out?.complete === false);
-    const note = t.adapters(adapters.length, adapters.reduce((sum, { out }) => sum + (out?.pending ?? 0), 0), more);
+    const more = adapters.some(({ out }) => !isCounted(out));
+    const note = t.adapters(adapters.length, sum(adapters, ({ out }) => waitingIn(out)), more);
     const good = delays.length === adapters.length && troubled === false ? 'ok' : 'unknown';
     const tone = troubled || adapters.some(({ state }) => state !== 'running') ? 'warning' : good;
     return { value: delays.length === 0 ? t.unknownValue : formatDuration(Math.max(...delays)), note, tone };

@@ -62,7 +62,7 @@ export const useTexts = defineTexts(
     noAdapters: 'No adapters',
     noAdaptersNote: 'No external system is connected',
     adapters: (adapters: number, waiting: number, more: boolean) =>
-      `${plural(adapters, 'adapter')}, ${more ? 'more than ' : ''}${plural(waiting, 'operation')} waiting`,
+      `${plural(adapters, 'adapter')}, ${more ? 'more than ' : ''}${formatNumber(waiting)} waiting to be sent`,
     ranges: { hour: 'Last hour', day: 'Last day' },
     range: 'Time range',
     without: (nodes: number[]) => `without ${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`,
@@ -154,7 +154,7 @@ export const useTexts = defineTexts(
     delay: '集成延迟',
     noAdapters: '没有适配器',
     noAdaptersNote: '尚未连接外部系统',
-    adapters: (adapters, waiting, more) => `${adapters} 个适配器，${more ? '超过 ' : ''}${formatNumber(waiting)} 个出站操作等待中`,
+    adapters: (adapters, waiting, more) => `${adapters} 个适配器，${more ? '超过 ' : ''}${formatNumber(waiting)} 项等待发送`,
     ranges: { hour: '最近一小时', day: '最近一天' },
     range: '时间范围',
     without: (nodes) => `不含节点 ${nodes.join('、')}`,
