@@ -229,6 +229,7 @@ TEST_F(PartialAnswerTest, ProgressIsUnknownToATokenThatMayNotReadShipments) {
 }
 
 TEST_F(PartialAnswerTest, AShipmentInAnotherUnitNamesTheMissingRightToItems) {
+  backend.declare("items");
   order("O");
   ship("S", "shipped", "C", R"({"line":"1","item":"A","unit":"BX","shipped":"1"})");
   caller =
