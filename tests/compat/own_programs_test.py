@@ -13,6 +13,7 @@ import unittest
 from contextlib import closing
 
 from tests.compat.commands_test import check_transcript
+from tests.compat.declarations import upgrade_directory
 from tests.compat.plant_test import StoredPlantCase
 from tests.compat.regions_test import StoredRegionsCase
 from tests.compat.releases import CLUSTER_VERSION, RELEASED, RELEASES, build_of, chosen_releases, releases_with, share_ports
@@ -24,6 +25,13 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.upgrade.release_numbers import THIS_VERSION
 
 CHOSEN = chosen_releases("commit")
+# Earlier releases reject the contracts that definitions now need, so a cluster with adapters goes through this one in both directions.
+FIRST_WITH_CONTRACTS = "0.9.0"
+# The cases of a release that expect what the upgrade notes have changed.
+OUTDATED_CASES = {"0.9.0": {
+    "examples/examples_test.py": "test_an_id_with_two_contents_in_one_response_is_named",  # Its notice no longer exists.
+    "examples/erp_mocks_test.py": "test_odoo_validates_a_transfer_once_although_the_response_is_lost",  # Users copy the new steps.
+}}
 
 
 def chosen_from(first):
@@ -32,7 +40,7 @@ def chosen_from(first):
 
 class ReturnTest(StoredPlantCase):
     def test_the_release_runs_its_plant_again(self):
-        for release in CHOSEN:
+        for release in chosen_from(FIRST_WITH_CONTRACTS):
             with self.subTest(release=release):
                 factory = self.upgraded(release)
                 self.change_version_and_return(factory)
@@ -55,7 +63,7 @@ class MixedRegionsTest(StoredRegionsCase):
 
 
 class ExamplesTest(unittest.TestCase):
-    """A release's examples run with today's programs. Only their addresses, paths, secrets and intervals are adapted."""
+    """A release's examples run with today's programs. They get the upgrade step, and other addresses, paths, secrets and intervals."""
 
     def copy_source(self, release):
         self.place = pathlib.Path(self.enterContext(scratch.directory("examples"))).resolve()
@@ -66,13 +74,17 @@ class ExamplesTest(unittest.TestCase):
         for release in chosen_from(first):
             self.copy_source(release)
             share_ports(self.place)
+            upgrade_directory(self.place / "config/examples/adapters")
+            for file, case in OUTDATED_CASES.get(release, {}).items():
+                path = self.place / "tests/system" / file
+                path.write_text(path.read_text(encoding="utf-8").replace(f"def {case}(", f"def outdated_{case}("), encoding="utf-8")
             for module in modules:
                 with self.subTest(module, release=release):
                     subprocess.run([sys.executable, "-B", "-m", f"tests.system.{module}", "--build",
                                     pathlib.Path(harness.OPTIONS.build).resolve()], cwd=self.place, check=True)
 
     def test_the_example_adapters_pass_the_tests_of_their_release(self):
-        self.check_modules("0.6.0", "examples.examples_test", "examples.erp_mocks_test", "examples.configuration_test")
+        self.check_modules(FIRST_WITH_CONTRACTS, "examples.examples_test", "examples.erp_mocks_test", "examples.configuration_test")
 
     def test_the_example_actors_pass_the_tests_of_their_release(self):
         self.check_modules("0.7.0", "actor_examples.examples_test")
