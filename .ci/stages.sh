@@ -18,7 +18,7 @@ all_stages=(
   "kubernetes   the Kubernetes guide with real pods of the release image, under load"
   "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
   "old-linux    the archive with glibc on glibc 2.28 and on Debian 11, and Python 3.9"
-  "upgrades     upgrades from each release, and back"
+  "upgrades     upgrades from earlier releases, and back"
   "lifetime     a customized plant through months of seeded events"
 )
 stages=("${all_stages[@]}" "mutants      every planted bug must be caught (not part of --all)")
@@ -223,7 +223,7 @@ stage_upgrades() {
   step "the test release" next_daemon
   step "the earlier releases" released_daemons
   step "tests with the programs of other releases" run_group upgrades
-  [ -n "$pattern" ] || step "upgrade from each release and back" upgrade_exercises
+  [ -n "$pattern" ] || step "upgrade from each supported release and back" upgrade_exercises
 }
 
 stage_lifetime() {

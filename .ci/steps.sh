@@ -304,6 +304,7 @@ upgrade_exercises() {
   local release
   for release in tests/compat/released/*; do
     release=${release##*/}
+    printf '%s\n' 0.9.0 "$release" | sort -CV || continue # Earlier releases reject the contracts of the exercise's adapters.
     exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
   done
   exercise build/optimized/bin/mainstayd build/next/bin/mainstayd next &&
