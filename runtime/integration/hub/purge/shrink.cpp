@@ -84,13 +84,6 @@ std::chrono::seconds shrink_age(const record::StateReader& view, const std::stri
   return std::chrono::seconds{row ? json::number_at(*row, "after_seconds") : 0};
 }
 
-bool has_shrink_ages(const record::StateReader& view) {
-  bool is_empty = true;
-  scan_rows(view, hub::states, shrink_age_key(""),
-            [&is_empty](std::string_view, const Value&) { return is_empty = false; });
-  return !is_empty;
-}
-
 record::Action put_shrink_age(const std::string& adapter, std::chrono::seconds age) {
   return put_action(hub::states, shrink_age_key(adapter),
                     Value::object({{"after_seconds", Value::number(age.count())}}));

@@ -34,7 +34,6 @@ json::Value shrunk_row(const record::StateReader& view, const json::Value& row, 
 // is stored in a row instead of the definition, so that both regions share it and an older release
 // can still parse the definition.
 std::chrono::seconds shrink_age(const record::StateReader& view, const std::string& adapter);
-bool has_shrink_ages(const record::StateReader& view);  // Returns whether an age has ever been set.
 record::Action put_shrink_age(const std::string& adapter, std::chrono::seconds age);
 
 // Returns a command that shrinks a batch of rows that are old enough. Advances `cursor`, and clears
