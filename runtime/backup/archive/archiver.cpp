@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "runtime/backup/archive/mark.hpp"
+#include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/json_members.hpp"
@@ -119,11 +120,18 @@ Result<Archiver::Goal> Archiver::begin() {
   TRY_ASSIGN(const auto view, parts_.node->records().read());
   const record::Counters applied = view->state().counters();
   mark_ = mark_of(view->state(), mark_);
-  // If the repository is empty, the archived log starts after the last applied entry.
+  // If the repository is empty, the archived log starts after the last applied entry. A restored
+  // cluster also archives what it did while this service was paused, because another restore of its
+  // ancestor must repeat the revocations among those entries.
   if (log_.end.entry == 0) {
     const auto at = Millis{static_cast<Millis::rep>(applied.stamp.millis)};
-    log_.end = large_end_ = {applied.applied_index, applied.applied_term, WallTime{at}};
-    log_.first = log_.needed_from = applied.applied_index + 1;
+    log_.end = {applied.applied_index, applied.applied_term, WallTime{at}};
+    const Index discarded = parts_.node->log().first_index() - 1;
+    if (const auto term = parts_.node->log().term(discarded);
+        term && !ancestry_in(view->state(), parts_.cluster).clusters.empty())
+      log_.end = {discarded, *term, WallTime{at}};
+    large_end_ = log_.end;
+    log_.first = log_.needed_from = log_.end.entry + 1;
   }
   if (MUTANT(archived_beyond_applied))
     return Goal{parts_.node->log().last_index(), applied.hash, applied.revision};

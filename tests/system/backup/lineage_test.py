@@ -149,8 +149,8 @@ class LineageTest(unittest.TestCase):
                                          check=False)
 
         self.backups.restore_site()
+        self.cluster.run_tool("token", "revoke", token)  # The backup service is still paused.
         self.cluster.run_tool("restore", "resume")
-        self.cluster.run_tool("token", "revoke", token)
         self.save("P-2", "second")
         file, earlier = self.place / "plan.json", self.place / "earlier.json"
         self.cluster.run_tool("restore", "plan", *self.source, "--cluster", first, "--entry", entry, "--nodes", "1,2", "--out", file)
