@@ -152,7 +152,7 @@ class RegionsTest(unittest.TestCase):
     def test_a_restore_point_includes_writes_that_were_overwritten_before_they_arrived(self):
         self.make_pair(short_lease=True)
         self.pair.start()
-        self.north.declare("orders")
+        self.north.declare("orders", conflict="last_writer_wins")
         for key in "ABC":
             self.write(self.north, "orders", key, "old")
         self.pair.wait_arrived(self.north)

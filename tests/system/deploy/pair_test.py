@@ -92,9 +92,10 @@ class PairTest(unittest.TestCase):
         self.changes_nothing(f"{self.first} --dry-run", "would write north/recovery.key")
         self.do(self.first, "the cluster is backed up")
         self.do("mainstay --context north collection declare parts && mainstay --context north put parts before 1")
+        self.do("""mainstay --context north collection declare readings '{"conflict": "last_writer_wins"}'""")
         self.add_one("north", 1)
 
-        self.changes_nothing(f"{self.second} --dry-run", "parts. To let only the primary write")
+        self.changes_nothing(f"{self.second} --dry-run", "in the other: readings. To review each losing write")
         self.interrupt(self.second, "sending the restored data", STALL_DATA="1")
         self.do(self.second.partition(" --join")[0], "was interrupted", code=4)
         self.interrupt(self.second, "start or update", f"setting up {SOUTH[1]}")
