@@ -49,6 +49,8 @@ class BackupsTest(unittest.TestCase):
         self.cluster.run_tool("service", "pause", "backup")  # it would try again by itself, later
         self.cluster.run_tool("service", "resume", "backup")
         wait_until(lambda: not self.found(), 60 * SLOWNESS, "nothing to find")
+        wait_until(lambda: self.cluster.client().request("GET", "/v1/recovery").json()["services"][0]["windows"], 60 * SLOWNESS,
+                   "listed restore points, which can then be lost")
         self.cluster.run_tool("service", "pause", "backup")  # It would replace the backup before the drill.
         for rows in self.repository.glob("*/full-*/rows-*"):
             rows.write_bytes(rows.read_bytes()[:-1])
@@ -59,7 +61,8 @@ class BackupsTest(unittest.TestCase):
         self.assertIn("what a disaster would lose is unknown", status.stderr)
 
         self.cluster.run_tool("service", "resume", "backup")
-        wait_until(lambda: list(self.found()) == ["backup-points-lost"], 60 * SLOWNESS, "a new backup that passes its drill")
+        wait_until(lambda: list(self.found()) == ["backup-points-lost"], 60 * SLOWNESS,
+                   lambda: f"a new backup that passes its drill: {self.found()}")
         self.cluster.run_tool("backup", "acknowledge")
         self.assertEqual({}, self.found())
         self.cluster.run_tool("backup", "status")
