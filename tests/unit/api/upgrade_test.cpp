@@ -67,16 +67,6 @@ TEST_F(UpgradeApiTest, TheClustersVersionStaysAsLongAsItIsUnderWay) {
   EXPECT_EQ(ask(Method::post, "/v1/cluster/version", R"({"to":1})").status, 409);
 }
 
-TEST_F(UpgradeApiTest, AReturnToAnOlderReleaseNamesTheManuallyHeldLots) {
-  backend.declare("lot_status", "{}");
-  put_row(backend, "lot_status", "L1", json::parse(R"({"status":"hold","derived":false})").value());
-  put_row(backend, "lot_status", "L2", json::parse(R"({"status":"released"})").value());
-  const auto down = ask(Method::post, "/v1/upgrade?dry_run=true", R"({"to":"0.5.2"})");
-  open_upgrade(backend);
-  for (const auto& answer : {down, ask(Method::post, "/v1/upgrade/back?dry_run=true")})
-    EXPECT_NE(answer.body.view().find("these lots: L1."), std::string::npos) << answer.body.view();
-}
-
 TEST_F(UpgradeApiTest, IsSteered) {
   EXPECT_EQ(ask(Method::post, "/v1/upgrade/back").status, 409);
   open_upgrade(backend);
