@@ -36,10 +36,11 @@ TEST(Regions, KeepPromises) {
 
 // Each seed reaches a rare case. In seeds 5882 and 8327, the peer hands over while it is unaware of
 // a take-over. In seed 19793, a clock steps back between a lease renewal at the arbiter and the
-// first page of changes. In seed 3447, two primaries use the same operation key.
+// first page of changes. In seed 3447, two primaries use the same operation key. In seed 1301, the
+// returning region's operation replaces a queued one.
 TEST(Regions, KeepPromisesInRareCases) {
   start_logging({LogLevel::error, false});
-  for (const std::uint64_t seed : {3'447U, 5'882U, 8'327U, 19'793U})
+  for (const std::uint64_t seed : {1'301U, 3'447U, 5'882U, 8'327U, 19'793U})
     EXPECT_EQ(run_seed(seed).failure.value_or(""), "") << "seed " << seed;
 }
 

@@ -179,18 +179,19 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
   auto row = effect_row(value);
   if (!row || row->adapter != epoch_.adapter || !is_ours(row->subject)) return;
   const QueuePosition position{row->source_order(), row->position, key};
-  const auto known = positions_.find(key);
-  if (!is_open(row->state)) {
-    if (known == positions_.end()) return;
+  if (const auto known = positions_.find(key); known != positions_.end()) {
     const QueuePosition old = known->second;
-    subjects_[row->subject].erase(old);
-    if (subjects_[row->subject].empty()) subjects_.erase(row->subject);
+    // The copy in memory is at least as recent as the stored row, unless the other region's
+    // operation has won the key. That one replaces an operation that was never called.
+    const EffectRow& queued = effects_.at(old).row;
+    const bool is_replaced = queued.attempt == 0 && queued.source_order() != row->source_order();
+    if (is_open(row->state) && !is_replaced) return;
+    subjects_[queued.subject].erase(old);
+    if (subjects_[queued.subject].empty()) subjects_.erase(queued.subject);
     effects_.erase(old);
     positions_.erase(known);
-    return;
   }
-  // If the operation is already queued, the copy in memory is at least as recent as the stored row.
-  if (known != positions_.end()) return;
+  if (!is_open(row->state)) return;
   Waiting waiting;
   waiting.row = *std::move(row);
   // An earlier worker started a call without recording its result. The lookup must wait until that
