@@ -314,8 +314,9 @@ Revision resume_after(const StateReader& view, const FeedMark& mark) {
   if (mark.region == pairing.source) return std::min(mark.revision, pairing.shared_until);
   if (mark.peer_revision != 0 && mark.peer == pairing.source)
     return std::min(mark.peer_revision, pairing.shared_until);
-  // The mark cannot be translated, so the reader starts at the oldest retained commit.
-  return view.counters().floor;
+  // The mark cannot be translated, so the reader starts over. If the feed no longer reaches back
+  // that far, the reader notices the gap and catches up from the records.
+  return 0;
 }
 
 }  // namespace mainstay::record

@@ -40,7 +40,7 @@ TEST(Regions, KeepPromises) {
 // returning region's operation replaces a queued one.
 TEST(Regions, KeepPromisesInRareCases) {
   start_logging({LogLevel::error, false});
-  for (const std::uint64_t seed : {1'301U, 3'447U, 5'882U, 8'327U, 19'793U})
+  for (const std::uint64_t seed : {1'301U, 3'447U, 5'882U, 8'327U, 8'862U, 12'519U, 19'793U})
     EXPECT_EQ(run_seed(seed).failure.value_or(""), "") << "seed " << seed;
 }
 

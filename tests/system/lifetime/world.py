@@ -278,7 +278,7 @@ class World(contextlib.ExitStack):
                          "the fence gets a response").json().get("state")
 
     def end_verification(self, adapter):
-        self.wait(lambda: not self.site.ask(f"/v1/adapters/{adapter}").get("doubt")
+        self.wait(lambda: "doubt" not in self.site.ask(f"/v1/adapters/{adapter}")
                   or not self.site.tool("flow", "end-verification", adapter), f"the verification of {adapter} ends")
 
     def boot(self, site, nodes=None):

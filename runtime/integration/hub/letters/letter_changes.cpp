@@ -128,7 +128,11 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   EffectRow discarded = effect_row(*stored).value_or(EffectRow{});
   discarded.adapter = name.adapter;
   discarded.key = text_of(row, "id");
-  discarded.state = EffectState::parked;
+  // After a take-over, the other region's state of the operation can replace `parked`. If that
+  // region has finished the operation, only the dead letter is left to close.
+  discarded.state = effect_state_of(text_of(*stored, "state")).value_or(EffectState::parked);
+  if (discarded.state == EffectState::acknowledged || discarded.state == EffectState::refused)
+    return command;
   discard_step(view, command, discarded, who, now);
   // Discarding a failed operation turns the next step of its series into a dead letter, which is
   // marked `rest_of_posting`. If the operator discards that one too, and its step was never sent,

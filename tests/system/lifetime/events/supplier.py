@@ -41,7 +41,7 @@ def connect_supplier(world, dice):
 def order_supplies(world, dice):
     number, value = f"SUP-{len(world.model.supplies) + 1}", {"quantity": str(dice.randint(1, 99))}
     world.model.supplies.append(number)
-    if (world.read("/v1/adapters/supplier") or {}).get("doubt"):  # After a loss, a new order looks like the repetition of a lost one.
+    if "doubt" in (world.read("/v1/adapters/supplier") or {}):  # After a loss, a new order looks like the repetition of a lost one.
         world.model.journal.doubtful.add(number)
     world.perform("supplies", [number], lambda: world.request("PUT", record_path("supplies", number), value))
     return number
