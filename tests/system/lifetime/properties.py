@@ -240,7 +240,8 @@ def a_recall_finds_every_shipment(world):
 def each_dead_letter_has_a_cause(world):
     """Without this check, a product that reports everything would pass."""
     causes = [*world.model.bad_files.values(), *(number for number, record in world.model.orders.items() if record.disputed),
-              *(world.portal.undone if world.portal else ()), *world.model.reused_ids, *world.model.journal.doubtful]
+              *(world.portal.undone if world.portal else ()), *world.model.reused_ids, *world.model.journal.doubtful,
+              *(key.rpartition("/")[2] for _, key in world.model.cleaned_up)]
     for key, letter in world.site.letters().items():
         if named_by_letter(letter).isdisjoint(causes):
             yield f"dead letter {key}", f"no faulty input, edit or disaster explains it: {letter['reason']}"

@@ -79,9 +79,9 @@ def restore_order(world, dice):
     return edit_order(world, dice, restore, from_history=True)
 
 
-@event()
+@event(sets="needs-repair")
 def clean_up(world, dice):
-    """Deletes the receipt of a purchase that the ERP has closed."""
+    """Deletes the receipt of a finished purchase. The ERP does not report that it has closed the purchase, so the hub asks a person."""
     receipts = {("receipts", f"wms/R-{number}") for number, _ in world.plant.store.all("erp", "purchase", "closed")}
     if not (left := sorted(receipts - world.model.cleaned_up)):
         return "no receipt suits"
