@@ -41,7 +41,8 @@ def connect_supplier(world, dice):
 def order_supplies(world, dice):
     number, value = f"SUP-{len(world.model.supplies) + 1}", {"quantity": str(dice.randint(1, 99))}
     world.model.supplies.append(number)
-    if "doubt" in (world.read("/v1/adapters/supplier") or {}):  # After a loss, a new order looks like the repetition of a lost one.
+    adapter = world.wait(lambda: world.read("/v1/adapters/supplier"), "the cluster knows the adapter supplier")
+    if "doubt" in adapter:  # After a loss, a new order looks like the repetition of a lost one.
         world.model.journal.doubtful.add(number)
     world.perform("supplies", [number], lambda: world.request("PUT", record_path("supplies", number), value))
     return number
