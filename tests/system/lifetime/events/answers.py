@@ -1,4 +1,7 @@
 """People ask about stock, orders and lots, and an accountant closes a month."""
+import contextlib
+
+from clients.demo.plant.store import Store
 from tests.system.answers import plant_books
 
 from ..properties import TRUE, check, shop_orders
@@ -7,10 +10,14 @@ from ..sequence import event
 
 @check(TRUE, audit_only=True)
 def answers_equal_the_plants_books(world):
-    for site in world.sites:
-        with world.plant.lock:
-            found = list(plant_books.differences(world.plant.store, site.ask))
-        yield from found
+    """Uses a copy of the books, because the MES answers no request while the plant is locked."""
+    copy = world.directory / "books.db"
+    copy.unlink(missing_ok=True)
+    with world.plant.lock:
+        world.plant.store.run("vacuum into ?", str(copy))
+    with contextlib.closing(Store(copy)) as books:
+        for site in world.sites:
+            yield from plant_books.differences(books, site.ask)
 
 
 @check(TRUE)
