@@ -18,7 +18,7 @@ all_stages=(
   "kubernetes   the Kubernetes guide with real pods of the release image, under load"
   "platforms    the build and the packages on Debian 13, and a cluster that mixes Debian 12 and 13"
   "old-linux    the archive with glibc on glibc 2.28 and on Debian 11, and Python 3.9"
-  "upgrades     upgrades from earlier releases, and back"
+  "upgrades     upgrades from the previous release, and back"
   "lifetime     a customized plant through months of seeded events"
 )
 stages=("${all_stages[@]}" "mutants      every planted bug must be caught (not part of --all)")
@@ -142,7 +142,7 @@ stage_full() {
 stage_tidy() { step "clang-tidy of all files" tidy_all; }
 
 stage_integration() {
-  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
+  step "the previous release" previous_daemon
   step "external systems" ensure_counterparts
   MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests "$build" -L 'integration|counterpart' -j 1
 }
@@ -171,7 +171,7 @@ stage_tsan() {
 }
 
 stage_coverage() {
-  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
+  step "the previous release" previous_daemon
   step "packages of --all" ensure_packages all system
   step "external systems" ensure_counterparts
   step "clang with coverage: build" coverage_build
@@ -193,8 +193,7 @@ stage_packages() {
 
 stage_kubernetes() {
   step "Kubernetes" ensure_kubernetes
-  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
-  step "the chart of release 0.7.0" released_source 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
+  step "the previous release" previous_daemon
   step "the release image" release/make --image
   step "real pods" real_pods
 }
@@ -209,7 +208,7 @@ stage_platforms() {
 stage_old-linux() {
   step "packages of --all" ensure_packages all image
   step "external systems" ensure_counterparts
-  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
+  step "the previous release" previous_daemon
   [ -x build/tools/busybox ] || unpack_tool busybox-static busybox
   [ -d build/conda/glibc-2.28/x86_64-conda-linux-gnu ] ||
     step "glibc 2.28" from_conda glibc-2.28 sysroot_linux-64=2.28 "unpack that package in build/conda/glibc-2.28"
@@ -221,13 +220,13 @@ stage_old-linux() {
 stage_upgrades() {
   step "packages of --all" ensure_packages all
   step "the test release" next_daemon
-  step "the earlier releases" released_daemons
+  step "the previous release" previous_daemon
   step "tests with the programs of other releases" run_group upgrades
-  [ -n "$pattern" ] || step "upgrade from each supported release and back" upgrade_exercises
+  [ -n "$pattern" ] || step "upgrade exercises" upgrade_exercises
 }
 
 stage_lifetime() {
-  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
+  step "the previous release" previous_daemon
   step "external systems" ensure_counterparts
   step "lifetime tests" run_group lifetime
 }

@@ -262,23 +262,19 @@ real_pods() {
     /usr/bin/python3 -B -m tests.system.kubernetes.pods_test --build build
 }
 
-# released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check. Releases before 0.9.0 need
-# Debian's own compilers.
-released_daemon() {
-  local source path=$PATH
-  if ! printf '%s\n' 0.9.0 "$1" | sort -CV; then
-    ensure_packages earlier || return 1
-    path=/usr/bin:$PATH
-  fi
-  source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
-  released_source "$1" "$2" || return 1
-  (top=$source PATH=$path && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
-    build_in "$source/build/check" --target mainstayd mainstay
-}
+previous_release=0.9.0
 
-# released_source RELEASE COMMIT: unpacks the release's source into build/released/RELEASE.
-released_source() {
-  mkdir -p "$top/build/released/$1/build" && git -C "$top" archive "$2" | tar -x -C "$top/build/released/$1" --skip-old-files
+# Builds the daemon and the tool of the previous release once, into build/released/RELEASE/build/check.
+previous_daemon() {
+  local source commit
+  commit=$(<"$top/tests/compat/released/$previous_release/commit")
+  git -C "$top" cat-file -e "$commit" 2>/dev/null ||
+    { say "This stage needs the git history back to release $previous_release." && return 1; }
+  ensure_packages earlier || return 1
+  source=$(readlink -m "$top/build/released/$previous_release") # Clones may share this directory through a link.
+  mkdir -p "$source/build" && git -C "$top" archive "$commit" | tar -x -C "$source" --skip-old-files || return 1
+  (top=$source && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
+    build_in "$source/build/check" --target mainstayd mainstay
 }
 
 # next_daemon: builds the mainstayd of the test release that knows a later version of the cluster, into build/next.
@@ -291,23 +287,9 @@ exercise() {
   rm -rf "build/exercise-$3" && build/optimized/bin/mainstay upgrade exercise --from "$1" --to "$2" --directory "build/exercise-$3"
 }
 
-released_daemons() {
-  local release commit
-  for release in tests/compat/released/*; do
-    commit=$(<"$release/commit") release=${release##*/}
-    git -C "$top" cat-file -e "$commit" 2>/dev/null || { say "This stage needs the git history back to release $release." && return 1; }
-    released_daemon "$release" "$commit" || return 1
-  done
-}
-
 upgrade_exercises() {
-  local release
-  for release in tests/compat/released/*; do
-    release=${release##*/}
-    printf '%s\n' 0.9.0 "$release" | sort -CV || continue # Earlier releases reject the contracts of the exercise's adapters.
-    exercise "build/released/$release/build/check/bin/mainstayd" this "$release" || return 1
-  done
-  exercise build/optimized/bin/mainstayd build/next/bin/mainstayd next &&
+  exercise "build/released/$previous_release/build/check/bin/mainstayd" this "$previous_release" &&
+    exercise build/optimized/bin/mainstayd build/next/bin/mainstayd next &&
     as_root /usr/bin/python3 -B -m tests.system.upgrade.walks --build build/optimized --walks 8 --clusters "$(jobs)"
 }
 

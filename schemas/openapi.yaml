@@ -1167,7 +1167,7 @@ paths:
     post:
       operationId: resetClusterTime
       summary: Set the stored time back to the time of the nodes' clocks
-      description: Correct the clocks first. The reset also acknowledges a jump of the clocks. It requires cluster version 3.
+      description: Correct the clocks first. The reset also acknowledges a jump of the clocks.
       tags: [cluster]
       x-role: admin
       parameters:
@@ -1325,8 +1325,7 @@ paths:
       operationId: addRegion
       summary: Pair this cluster with a second region
       description: >-
-        This cluster becomes the primary region. The other region joins by restoring a newer backup. This request requires cluster version
-        3.
+        This cluster becomes the primary region. The other region joins by restoring a newer backup.
       tags: [regions]
       x-role: admin
       parameters:
@@ -1479,7 +1478,7 @@ paths:
       operationId: setRegionTimes
       summary: Change the lease and the silence of both regions
       description: >-
-        Send the request to the primary, whose adapters and services then restart. Both regions need cluster version 5.
+        Send the request to the primary, whose adapters and services then restart.
       tags: [regions]
       x-role: admin
       parameters:
@@ -1672,7 +1671,7 @@ paths:
     put:
       operationId: setRetention
       summary: Set the retention window
-      description: This request requires cluster version 3. A longer window does not bring back data that has expired.
+      description: A longer window does not bring back data that has expired.
       tags: [cluster]
       x-role: admin
       parameters:
@@ -1738,6 +1737,7 @@ paths:
     post:
       operationId: setClusterVersion
       summary: Change the cluster version, which determines the data formats that nodes write
+      description: The lowest version is 5. To go further back, downgrade to release 0.9.0 first.
       tags: [cluster]
       x-role: admin
       parameters:
@@ -1882,7 +1882,7 @@ paths:
     delete:
       operationId: endDrain
       summary: Return a drained node to service
-      description: Any node forwards this request. If the drained node runs a release before 0.6.0, send the request to that node itself.
+      description: Any node forwards this request.
       tags: [cluster]
       x-role: operator
       parameters:
@@ -1952,7 +1952,7 @@ paths:
                     description: "Skip the check that the new release returns the same read results as the
                     old release."}
             examples:
-              to a release: {value: {to: 0.5.2}}
+              to a release: {value: {to: 0.9.1}}
       responses:
         "200": {$ref: "#/components/responses/WrittenOrPlan"}
         "201": {$ref: "#/components/responses/WrittenOrPlan"}
@@ -2788,7 +2788,6 @@ paths:
       description: >-
         Without `archived`, the request returns the page and deletes nothing. Store its lines durably, and repeat the request with
         `archived`. If the page has changed, the request fails with `precondition_failed`. Adapters do not export the deletions.
-        Requires cluster version 4.
       tags: [records]
       x-role: operator
       parameters:
@@ -2853,8 +2852,7 @@ paths:
       description: >-
         Finished outbound operations, closed dead letters and resolved discrepancies that contain the text lose their content. So do
         the receipts of actors. A person's whole account name is erased from authors and the audit log. Other
-        matches are only listed. The search ignores the case of Latin, Greek and Cyrillic letters. Requires cluster version 4 and
-        access to all collections.
+        matches are only listed. The search ignores the case of Latin, Greek and Cyrillic letters. Requires access to all collections.
       tags: [records]
       x-role: admin
       parameters:
@@ -2937,7 +2935,7 @@ paths:
     delete:
       operationId: dropItemFactor
       summary: Forget a mistyped conversion factor
-      description: Drops the last replaced factor that matches, so that its successor applies instead. Requires cluster version 5.
+      description: Drops the last replaced factor that matches, so that its successor applies instead.
       tags: [flows]
       x-role: operator
       parameters:
@@ -2979,7 +2977,7 @@ paths:
     post:
       operationId: setShrinkAge
       summary: Set the age at which an adapter's acknowledged operations shrink
-      description: A shrunk operation has permanently lost its document and its receipt. Requires cluster version 4.
+      description: A shrunk operation has permanently lost its document and its receipt.
       tags: [flows]
       x-role: operator
       parameters:
@@ -6792,7 +6790,7 @@ components:
             required: [what, reason, node, detail]
             properties:
               what: {type: string, description: "A node, an API path or a backup service."}
-              reason: {enum: [no_link, silent, old_release, no_metrics, forbidden, failed, backup_pending]}
+              reason: {enum: [no_link, silent, no_metrics, forbidden, failed, backup_pending]}
               node: {type: [integer, "null"], format: int64}
               detail: {type: string}
     ZoneSurvey:
@@ -6860,8 +6858,7 @@ components:
         zone: {type: [string, "null"], description: "The node's `node.zone`, or null if it has none or it is unknown."}
         priority: {type: [integer, "null"], format: int64, description: "The node's `node.priority`, or null if it is unknown."}
         state: {enum: [ready, not_ready, draining, quarantined, lost_writes, unknown]}
-        unknown_reason: {enum: [no_link, silent, old_release, null], description: "A node is `silent` after three seconds without a report.
-            Releases before 0.6.0 send no reports."}
+        unknown_reason: {enum: [no_link, silent, null], description: "A node is `silent` after three seconds without a report."}
         role: {type: [string, "null"], description: "The Raft role, or null if the state is unknown."}
         age_ms: {type: [integer, "null"], format: int64, description: "The age of `report`."}
         lag_entries: {type: [integer, "null"], format: int64,
@@ -7024,7 +7021,7 @@ components:
       additionalProperties: false
       properties:
         ok: {type: boolean}
-        reason: {type: string, enum: [quorum_remains, not_a_voter, quorum_at_risk, too_few_voters, no_leader, old_leader]}
+        reason: {type: string, enum: [quorum_remains, not_a_voter, quorum_at_risk, too_few_voters, no_leader]}
         detail: {type: string}
         node: {type: integer, format: int64}
         voters: {type: integer, format: int64, description: "The number of voters, or 0 if the leader has not reported it."}
@@ -7071,7 +7068,7 @@ components:
             description: The number of entries that the leader has committed and this node has not applied yet.}
         boot: {type: string, description: An ID that changes each time the node starts.}
         voters: {type: integer, format: int64,
-            description: "The number of voters, or 0 if there is no leader or the leader runs a release before 0.6.0."}
+            description: "The number of voters, or 0 if there is no leader."}
         voters_taking_part: {type: integer, format: int64,
             description: "The voters that respond to the leader, have caught up and are not draining."}
         takes_part: {type: boolean, description: Whether this node is one of the voters that take part.}

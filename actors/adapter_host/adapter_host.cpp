@@ -149,9 +149,7 @@ std::vector<std::pair<std::string, std::string>> collections() {
   return all;
 }
 
-std::vector<record::Command> save_factors(cluster::Cluster& cluster,
-                                          const record::StateReader& view, std::string& cursor) {
-  if (cluster.standing().cluster_version < integration::item_factors_version) return {};
+std::vector<record::Command> save_factors(const record::StateReader& view, std::string& cursor) {
   record::Command save;
   save.actions = integration::save_some_factors(view, cursor);
   if (save.actions.empty()) return {};

@@ -46,7 +46,6 @@ std::vector<std::pair<std::string, std::string>> collections();
 //
 // Returns commands that copy such old factors to a permanent row, for the next few items after
 // `cursor`. Advances `cursor`. This also works in a cluster without adapters.
-std::vector<record::Command> save_factors(cluster::Cluster& cluster,
-                                          const record::StateReader& view, std::string& cursor);
+std::vector<record::Command> save_factors(const record::StateReader& view, std::string& cursor);
 
 }  // namespace mainstay::adapter_host

@@ -11,10 +11,8 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
-#include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/author.hpp"
 
 namespace mainstay::adapter_host {
@@ -66,14 +64,7 @@ void give_notices(Adapter& adapter, cluster::Port& port, const integration::Adap
 struct Reading {
   Reading(const JobParts& parts, std::unique_ptr<Adapter> made, cluster::Port& port)
       : adapter{std::move(made)},
-        source{*parts.definition,
-               parts.epoch,
-               *adapter,
-               port,
-               *parts.random,
-               [cluster = parts.cluster] {
-                 return cluster->standing().cluster_version >= integration::beginnings_version;
-               }},
+        source{*parts.definition, parts.epoch, *adapter, port, *parts.random},
         metrics{*parts.registry, parts.definition->name} {}
 
   const std::unique_ptr<Adapter> adapter;
@@ -154,8 +145,7 @@ class ExportJob final : public Job {
   ExportJob(const JobParts& parts, bool is_idempotent)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
-        exporter_{*parts_.definition, parts.epoch, port_, is_idempotent,
-                  [this] { return may_shrink(); }},
+        exporter_{*parts_.definition, parts.epoch, port_, is_idempotent},
         metrics_{*parts.registry, parts.definition->name} {}
   Result<Step> step() override { return exporter_.step(); }
   void show() override { metrics_.show(exporter_); }
@@ -163,12 +153,6 @@ class ExportJob final : public Job {
   bool follows_records() const override { return true; }
 
  private:
-  // Returns true if the cluster version allows the exporter to shrink the stored rows of old
-  // outbound operations.
-  bool may_shrink() const {
-    return parts_.cluster->standing().cluster_version >= integration::purge_version;
-  }
-
   const JobParts parts_;
   cluster::NodePort port_;
   integration::Exporter exporter_;

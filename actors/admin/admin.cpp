@@ -6,7 +6,6 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
-#include "runtime/replica/version_change.hpp"
 
 namespace mainstay::admin {
 
@@ -77,31 +76,16 @@ void Admin::on_run_admin_request(RunAdminRequest& request) {
   if (is_for_the_node(request.request) && node != node_ &&
       view_->get()->status.membership.find(node) == nullptr)
     return request.done(fail(Errc::not_found, "node " + to_string(node) + " is not a member"));
-  if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_)
-    if (const auto good = check_can_end_drain(node); !good)
-      return request.done(Failure{good.error()});
-  // The leader checks the version too. It is checked here first, because a leader of release 0.5.0
-  // would close the connection when it receives such a request.
-  if (request.request.kind == wire::AdminRequest::Kind::set_version)
-    if (const auto good = replica::check_version(*view_->get(), request.request.version); !good)
-      return request.done(Failure{good.error()});
+  if (request.request.kind == wire::AdminRequest::Kind::end_drain && node != node_ &&
+      !running_.contains(node))
+    return request.done(
+        fail(Errc::not_ready,
+             fmt::format("cannot end the drain of node {0}, because node {1} has no connection "
+                         "to it. If node {0} is running, send the request to its address. A "
+                         "restart also ends the drain",
+                         node.value, node_.value)));
   requests_->add(std::move(request.request), request.deadline, std::move(request.done));
   pump();
-}
-
-Result<void> Admin::check_can_end_drain(NodeId node) const {
-  if (!running_.contains(node))
-    return fail(Errc::not_ready,
-                fmt::format("cannot end the drain of node {0}, because node {1} has no connection "
-                            "to it. If node {0} is running, send the request to its address. A "
-                            "restart also ends the drain",
-                            node.value, node_.value));
-  if (old_releases_.contains(node))
-    return fail(Errc::conflict,
-                fmt::format("only node {} can end its own drain, because it runs a release before "
-                            "0.6.0. Send the request to the address of that node",
-                            node.value));
-  return {};
 }
 
 void Admin::add_member(RunAdminRequest& request) {
@@ -131,12 +115,6 @@ void Admin::on_peer_up(const peer_link::PeerUp& up) {
   peer.incarnation = up.incarnation;
   peer.peer_address = up.hello.peer_address;
   peer.api_address = up.hello.api_address;
-  // Only releases that understand a request to end a drain set `shares_status` in their greeting,
-  // so that flag also serves as a version check.
-  if (up.hello.shares_status)
-    old_releases_.erase(up.node);
-  else
-    old_releases_.insert(up.node);
 }
 
 void Admin::on_reply(const wire::AdminReply& reply) {

@@ -9,7 +9,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 #include <caf/event_based_actor.hpp>
 
@@ -42,8 +41,6 @@ class Admin final : public caf::event_based_actor {
 
  private:
   void on_run_admin_request(RunAdminRequest& request);
-  // Fails unless `node` is connected and its release accepts this request from another node.
-  Result<void> check_can_end_drain(NodeId node) const;
   void add_member(RunAdminRequest& request);
   void on_peer_up(const peer_link::PeerUp& up);
   void on_reply(const wire::AdminReply& reply);
@@ -57,7 +54,6 @@ class Admin final : public caf::event_based_actor {
   std::optional<AdminRequests> requests_;
   // This node and its connected peers, with the addresses that they advertise.
   std::map<NodeId, consensus::Member> running_;
-  std::set<NodeId> old_releases_;  // Peers that do not understand a request to end their drain.
   bool ticking_ = false;
 };
 

@@ -4,14 +4,13 @@
 
 namespace mainstay::admin {
 
-void ReportBook::link_up(NodeId node, BootId boot, const std::string& release, bool sends_reports) {
+void ReportBook::link_up(NodeId node, BootId boot, const std::string& release) {
   cluster::Heard& heard = reports_[node];
   if (heard.latest && heard.latest->view.boot != boot) {
     heard = {};
     recent_.erase(node);
   }
   heard.linked = true;
-  heard.sends_reports = sends_reports;
   heard.release = release;
 }
 

@@ -17,7 +17,7 @@ class ReportBook {
  public:
   // Records that the link to a node is up. `boot` identifies the node's current process. If it has
   // changed, the node has restarted, and its earlier reports are discarded.
-  void link_up(NodeId node, BootId boot, const std::string& release, bool sends_reports);
+  void link_up(NodeId node, BootId boot, const std::string& release);
   void link_down(NodeId node);
   void add(NodeId node, cluster::NodeReport report, MonotonicTime now);
 

@@ -57,7 +57,7 @@ void Reporter::report() {
   if (parts_.own_alerts) own.alerts = parts_.own_alerts();
   const Bytes bytes{encode(own)};
   for (const auto& [node, heard] : book_.reports())
-    if (heard.linked && heard.sends_reports) parts_.send(node, wire::StatusReport{bytes});
+    if (heard.linked) parts_.send(node, wire::StatusReport{bytes});
   book_.add(parts_.node, std::move(own), now);
   publish();
 }
@@ -74,7 +74,7 @@ void Reporter::on_frame(const wire::Frame& frame) {
 }
 
 void Reporter::on_peer_up(const peer_link::PeerUp& up) {
-  book_.link_up(up.node, up.boot, up.hello.release, up.hello.shares_status);
+  book_.link_up(up.node, up.boot, up.hello.release);
   report();
 }
 

@@ -8,12 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "runtime/cluster/mail.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/needs_space.hpp"
 #include "runtime/record/regions/pairing.hpp"
-#include "runtime/record/retention.hpp"
 #include "runtime/record/schema/schema_cost.hpp"
 #include "runtime/replica/participation.hpp"
 #include "runtime/replica/version_change.hpp"
@@ -137,6 +135,15 @@ bool is_control(const record::Command& command) {
   });
 }
 
+// Explains why a node below the lowest cluster version (record::version_floor) does not serve.
+std::string below_floor_text() {
+  return fmt::format(
+      "this node serves no requests until its data has cluster version {} or later. A leader of "
+      "this release raises the version by itself. If the leader runs release 0.9.0, run `mainstay "
+      "upgrade finalize`",
+      record::version_floor);
+}
+
 }  // namespace
 
 Result<void> NodeBackend::admit_write(api::WriteSize size) {
@@ -169,12 +176,6 @@ void NodeBackend::submit_as(requests::WriteClass sender, record::Command command
   if (parts_.clock->monotonic() >= deadline)
     return done(fail(Errc::deadline_exceeded,
                      "the write timed out while it was waiting for earlier requests"));
-  // A cluster below version 3 may include nodes of release 0.5, which cannot decode a region
-  // command.
-  if (command.kind == record::CommandKind::region &&
-      parts_.storage->version < record::regions_version)
-    return done(
-        fail(Errc::conflict, "regions require cluster version 3. Run `mainstay upgrade finalize`"));
   const auto forecast = costs_.forecast(
       command,
       {[this](const auto& collection, const auto& key) { return look_up(collection, key); },
@@ -298,7 +299,8 @@ cluster::Standing NodeBackend::standing() {
       // probes arrive.
       *view);
   cluster::Standing out;
-  out.started = parts_.state->formed && view->leader_contact != MonotonicTime{};
+  out.started =
+      parts_.state->formed && view->leader_contact != MonotonicTime{} && !is_below_floor();
   out.draining = parts_.state->draining;
   out.self = parts_.node;
   out.leader = view->status.leader;
@@ -322,7 +324,7 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
     // skip an unchanged version, so a request that was forwarded to the leader would be unchecked.
     if (command.version == parts_.storage->version)
       return done(fmt::format("the cluster has version {}", command.version));
-    if (auto allowed = check_stored_settings(command.version); !allowed)
+    if (auto allowed = check_version_change(command.version); !allowed)
       return done(Failure{std::move(allowed).error()});
   }
   if (command.kind == api::AdminCommand::Kind::set_version && !command.accept_loss) {
@@ -339,15 +341,10 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
   parts_.administer(std::move(command), deadline, std::move(done));
 }
 
-Result<void> NodeBackend::check_stored_settings(record::ClusterVersion to) {
-  static_assert(record::retention_setting_version == record::regions_version);
-  const record::ClusterVersion from = parts_.storage->version;
-  // A cluster below `regions_version` stores none of the data that is checked below.
-  if (to == from || from < record::regions_version) return {};
+Result<void> NodeBackend::check_version_change(record::ClusterVersion to) {
+  TRY(record::check_floor(to));
   TRY_ASSIGN(const auto state, view());
-  TRY(record::check_regions_allow(*state, to));
-  if (to < from) TRY(cluster::mail::check_mail_allows(*state, to));
-  return to < from ? record::check_retention_allows(*state, to) : Result<void>{};
+  return record::check_regions_allow(*state, to);
 }
 
 Result<api::VersionPlan> NodeBackend::plan_version(std::uint32_t to) {
@@ -355,7 +352,7 @@ Result<api::VersionPlan> NodeBackend::plan_version(std::uint32_t to) {
   plan.obstacles = replica::obstacles(*parts_.view->get(), to);
   const record::ClusterVersion from = parts_.storage->version;
   if (from == to) return plan;
-  TRY(check_stored_settings(to));
+  TRY(check_version_change(to));
   TRY_ASSIGN(const auto state, view());
   const record::Counters counters = state->counters();
   plan.rows = counters.live_records + counters.tombstones + counters.history;
@@ -501,6 +498,8 @@ std::vector<api::Check> NodeBackend::readiness() {
                     : suspect ? "this node found corrupted data and is waiting until its data has "
                                 "been compared with the other nodes"
                               : ""});
+  // Without a leader, the check "leader" already fails, and the advice would not help.
+  if (has_contact && is_below_floor()) checks.push_back({"version", false, below_floor_text()});
   checks.push_back(
       {"serving", !parts_.state->draining, parts_.state->draining ? "the node is draining" : ""});
   // Until the node has registered its services and adapters with the cluster, a command that names
@@ -561,16 +560,22 @@ std::string NodeBackend::make_operation_id() {
                      next_operation_.fetch_add(1) & 0xffff'ffff, sys::system_random().next());
 }
 
-// Works like may_serve(), with one exception. A node that is out of service because it holds writes
-// that the cluster has lost may still read access tokens. It needs the tokens to authenticate
-// requests for its status and metrics.
+// Works like may_serve(), except that two kinds of nodes may still read access tokens. One holds
+// writes that the cluster has lost, and the other is below the lowest cluster version. They need
+// the tokens to authenticate requests for their status and metrics.
 Result<void> NodeBackend::may_look_up(const std::string& collection) const {
-  if (collection == record::system_collection::tokens && !parts_.view->get()->lost_writes.empty())
-    return {};
-  return may_serve();
+  if (collection != record::system_collection::tokens) return may_serve();
+  if (!parts_.view->get()->lost_writes.empty()) return {};
+  return check_data_trusted();
 }
 
 Result<void> NodeBackend::may_serve() const {
+  TRY(check_data_trusted());
+  if (is_below_floor()) return fail(Errc::not_ready, below_floor_text());
+  return {};
+}
+
+Result<void> NodeBackend::check_data_trusted() const {
   if (!parts_.state->formed) return fail(Errc::not_ready, "this node has not joined a cluster yet");
   if (parts_.storage->suspect)
     return fail(Errc::not_ready,

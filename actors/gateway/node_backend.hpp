@@ -114,10 +114,13 @@ class NodeBackend final : public api::Backend {
 
  private:
   // Fails with not_ready if the node has no cluster yet, or if its data cannot be trusted.
+  Result<void> check_data_trusted() const;
+  // Also fails below the lowest cluster version. The code that calls this backend may therefore
+  // assume the features of record::version_floor.
   Result<void> may_serve() const;
-  // Fails if stored data prevents a change to the cluster version `to`. The check covers the
-  // retention window, the pairing with another region, and the stored messages of durable actors.
-  Result<void> check_stored_settings(record::ClusterVersion to);
+  bool is_below_floor() const { return parts_.storage->version < record::version_floor; }
+  // Fails if the cluster version `to` is below the floor, or too new for the other region.
+  Result<void> check_version_change(record::ClusterVersion to);
   // Refreshes the gauges that are computed at each scrape.
   void measure();
   void measure_readiness();

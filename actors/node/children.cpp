@@ -146,11 +146,9 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   // factors remain only in the item's history, which expires. save_factors() stores them before
   // that. `cursor` holds its position between calls. The upkeep also completes the ledger's
   // indexes.
-  host.upkeep = [cluster = host.cluster,
-                 cursor = std::string{}](const record::StateReader& view) mutable {
-    auto commands = adapter_host::save_factors(*cluster, view, cursor);
-    if (auto patch = integration::add_ledger_indexes(view, cluster->standing().cluster_version))
-      commands.push_back(*std::move(patch));
+  host.upkeep = [cursor = std::string{}](const record::StateReader& view) mutable {
+    auto commands = adapter_host::save_factors(view, cursor);
+    if (auto patch = integration::add_ledger_indexes(view)) commands.push_back(*std::move(patch));
     return commands;
   };
   host.leader_step = [cluster = host.cluster,
@@ -239,6 +237,7 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
       store::read_lost_writes(parts.store->directory(), parts.store->identity().incarnation);
   // A new cluster starts at the newest cluster version, if all members support it.
   options.driver.first_version = options.driver.version_max;
+  options.driver.version_floor = record::version_floor;
   options.driver.release = parts.release;
   options.driver.upgrading = [shared = storage] { return shared->upgrading.load(); };
   options.driver.log_usage = [shared = storage, map_bytes = parts.config->storage_log_map_max] {

@@ -35,6 +35,9 @@ Node::Impl::Impl(caf::actor_system& actor_system, NodeParts node_parts)
       // The boot ID identifies this run of the process. `| 1` keeps it from being zero.
       boot{parts.random->next() | 1} {
   state->formed = static_cast<bool>(parts.store->identity().cluster);
+  // The backend serves only from record::version_floor on, and must know the version before the
+  // applier runs.
+  storage->version = parts.store->records().version();
   // Measure the disk once here, because the actor that monitors it starts only when the cluster has
   // formed.
   const store::NodeStore::Space space = parts.store->space();

@@ -2,7 +2,17 @@
 
 #include <algorithm>
 
+#include "runtime/upgrade/releases.hpp"
+
 namespace mainstay::peer_link {
+
+namespace {
+
+// A leader raises the cluster version to record::version_floor without asking the members, so
+// every release from this one on must support that version.
+constexpr const char* oldest_peer_release = "0.9.0";
+
+}  // namespace
 
 std::string_view to_string(LinkState state) {
   switch (state) {
@@ -75,6 +85,12 @@ std::optional<Refused> check_hello(const Party& self, NodeId certified, const wi
                        " to " + std::to_string(hello.version_max) + ", but this node supports " +
                        std::to_string(wire::protocol_version_min) + " to " +
                        std::to_string(wire::protocol_version_max)};
+  if (upgrade::is_older(hello.release, oldest_peer_release))
+    return Refused{Refusal::wrong_version,
+                   "the peer runs release " + hello.release +
+                       ", but this release works only beside " + oldest_peer_release +
+                       " or later. Upgrade the cluster to " + oldest_peer_release +
+                       " first, or stop all nodes and start them with this release"};
   return std::nullopt;
 }
 

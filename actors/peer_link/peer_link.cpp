@@ -97,9 +97,6 @@ void Links::on_send(SendFrame& send) {
     ++link->report.dropped_down;
     return;
   }
-  // Drop a body that the peer's release cannot decode. The sending actor may not have noticed yet
-  // that the peer has restarted with an older release.
-  if (!wire::is_understood(send.body, link->hello)) return;
   send_body(*link, send.group, send.to_incarnation, std::move(send.body));
 }
 

@@ -20,9 +20,8 @@ namespace mainstay::peer_link {
 
 // Sends `body` to a node. Links adds the envelope (cluster, identities, version and checksum).
 //
-// The frame is dropped and counted if the link is down or congested (see PeerCongested). It is also
-// dropped if the peer's release does not understand the body. As on any network, the sender is
-// responsible for retries.
+// The frame is dropped and counted if the link is down or congested (see PeerCongested). As on any
+// network, the sender is responsible for retries.
 struct SendFrame {
   NodeId to;
   Incarnation to_incarnation;  // 0 accepts any incarnation of the node.

@@ -40,14 +40,14 @@ bool write_last_words(void* driver, int descriptor) {
   return true;
 }
 
-// Returns whether two views agree on the leader, this node's role and drain state, and the
-// availability of the members.
+// Returns whether two views agree on the leader, this node's role and drain state, the cluster
+// version, and the availability of the members.
 bool has_same_standing(const View& one, const View& other) {
   const auto availability = [](const consensus::MemberStatus& member) {
     return std::tuple{member.id, member.recently_active, member.draining};
   };
   return one.status.leader == other.status.leader && one.status.role == other.status.role &&
-         one.draining == other.draining &&
+         one.draining == other.draining && one.version == other.version &&
          std::ranges::equal(one.status.members, other.status.members, {}, availability,
                             availability);
 }
@@ -75,6 +75,7 @@ caf::behavior Replica::make_behavior() {
   kit::route_errors(*this, "replica", [this] {
     if (crash_dump_) crash_dump_->dump();
   });
+  take_version();
   compare_clocks();
   publish();
   if (options_.own_ticker) pace_.emplace(tick_period, kit::now_of(*this));
@@ -93,7 +94,7 @@ caf::behavior Replica::make_behavior() {
         ticked_driver().stored(event.sequence), run_effects_soon();
       },
       [this](const storage::AppliedUpTo& event) {
-        driver_.set_version(storage_->version);
+        take_version();
         ticked_driver().applied(event.index, event.checks, event.work_left), run_effects_soon();
       },
       [this](ExpectOutcomes) { ticked_driver().expect_outcomes(), run_effects_soon(); },
@@ -113,7 +114,7 @@ caf::behavior Replica::make_behavior() {
         ticked_driver().propose(NodeId{}, batch.id, std::move(batch.batch)), run_effects_soon();
       },
       [this](const Administer& ask) {
-        driver_.set_version(storage_->version);
+        take_version();
         ticked_driver().administer(NodeId{}, ask.request), run_effects_soon();
       },
       [this](const DumpInputs& ask) { ask.done(driver_.inputs().dump()); },
@@ -138,8 +139,8 @@ Driver& Replica::ticked_driver() {
 
 void Replica::take_ticks() {
   const MonotonicTime now = kit::now_of(*this);
-  kit::Tick tick;
-  if (!pace_ || now < pace_->next_due() || !pace_->wake(now, true, tick)) return;
+  if (!pace_ || now < pace_->next_due()) return;
+  const kit::Tick tick = pace_->wake(now);
   const auto lateness = std::chrono::duration_cast<Micros>(now - alarm_due_);
   const std::uint32_t slept = std::min(std::exchange(sleeps_, 0), tick.periods - 1);
   on_tick(tick.periods, slept, std::max(lateness, Micros{0}));
@@ -164,10 +165,19 @@ void Replica::on_tick(std::uint32_t periods, std::uint32_t slept, Micros latenes
   storage_->processor_short = shortage_.is_short();
   const bool low = storage_->disk_low;
   if (low != std::exchange(disk_low_, low)) driver_.disk_low(low);
-  driver_.set_version(storage_->version);
+  take_version();
   compare_clocks();
   driver_.tick(periods, lateness);
   ticks_since_publish_ += periods;
+}
+
+// Gives the driver the cluster version that this node has applied. A change is published at the
+// next run, because the node's adapters and services may be waiting for it.
+void Replica::take_version() {
+  const record::ClusterVersion version = storage_->version;
+  if (version == driver_.version()) return;
+  driver_.set_version(version);
+  ticks_since_publish_ = ticks_per_publish;
 }
 
 void Replica::publish_soon() {
@@ -195,8 +205,7 @@ void Replica::on_frame(wire::Frame frame) {
   participation_.observe(frame.body, clock_.monotonic());
   // An administrative request needs the current cluster version, which may have changed since the
   // last tick.
-  if (std::holds_alternative<wire::AdminRequest>(frame.body))
-    driver_.set_version(storage_->version);
+  if (std::holds_alternative<wire::AdminRequest>(frame.body)) take_version();
   const auto* report = std::get_if<wire::ClockReport>(&frame.body);
   if (report == nullptr) return ticked_driver().receive(frame.from, std::move(frame.body));
   ticked_driver().receive(frame.from, *report);
@@ -208,20 +217,8 @@ void Replica::compare_clocks() {
   const StoredTime stored{.millis = storage_->replicated_millis,
                           .gap_from = storage_->time_gap_from,
                           .gap_until = storage_->time_gap_until,
-                          .reset = storage_->time_reset,
-                          .survives_jumps = storage_->version >= record::majority_time_version};
-  const std::vector<NodeId> voters = driver_.core().membership().voters();
-  const WallTime own = clock_.wall();
-  majority_.set_leading(driver_.core().role() == consensus::CoreRole::leader);
-  const bool was_held_back = majority_.held_back() != Millis{0};
-  majority_.update(voters, stored, own, clock_.monotonic());
-  if (!was_held_back && majority_.held_back() != Millis{0})
-    // held_back() is how far the timestamps of new log entries lag behind the cluster time.
-    log_warn("replica",
-             "new writes are dated {} s before the cluster time, and catch up gradually. This is "
-             "normal after a long stop or a restore before cluster version 3. Otherwise, the "
-             "clocks are ahead: check NTP on all nodes",
-             majority_.held_back().count() / 1000);
+                          .reset = storage_->time_reset};
+  majority_.update(driver_.core().membership().voters(), stored, clock_.wall(), clock_.monotonic());
   if (options_.cluster_clock) options_.cluster_clock->set(majority_.offset());
 }
 

@@ -81,6 +81,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   void await_tick();
   // Handles `periods` ticks, of which `slept` were skipped on purpose.
   void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
+  void take_version();
   // Schedules a run of the driver that also publishes the View.
   void publish_soon();
   // Runs the driver. run_effects_soon() schedules this after the messages that are already waiting.

@@ -85,7 +85,7 @@ void Router::on_frame(wire::Frame& frame) {
 }
 
 void Router::on_peer_up(const peer_link::PeerUp& up) {
-  if (up.hello.routes_actors) peers_.insert(up.node);
+  peers_.insert(up.node);
 }
 
 void Router::on_router_tick() {

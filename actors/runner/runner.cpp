@@ -117,7 +117,6 @@ class Runner final : actor::Records, sys::Clock {
     return cluster_.look_up(collection, key);
   }
   Result<std::shared_ptr<const record::StateReader>> view() override { return self_.view(); }
-  record::ClusterVersion version() override { return cluster_.standing().cluster_version; }
   // Blocks until this node has applied every write that was acknowledged before the call.
   Result<void> catch_up() override {
     const auto promise = std::make_shared<std::promise<Result<void>>>();

@@ -82,8 +82,3 @@ DefinitionsProvider with_shards(DefinitionsProvider provider);
 Result<Definition> parse_definition(const std::string& name, const json::Value& text);
 
 }  // namespace mainstay::service_host
-
-// These aliases keep the names that earlier releases used, for compatibility.
-namespace mainstay::service_host {
-using LookAtDefinitions = DefinitionsProvider;
-}  // namespace mainstay::service_host

@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/backoff.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/placement/region_role.hpp"
@@ -35,6 +36,19 @@ constexpr std::size_t error_bytes_max = 1'000;
 // only recent changes, and an idle service's position would otherwise fall out of it.
 constexpr Millis position_age_max{3'600'000};
 
+struct FollowerRow {
+  std::string service;
+  cluster::FeedPosition done;
+  std::string at;  // When the row was written.
+};
+
+void follower_row_fields(json::Fields& f, FollowerRow& row) {
+  f("service", row.service);
+  f("revision", row.done.revision);
+  f.optional("changes", row.done.changes);
+  f("at", row.at);
+}
+
 struct StoredPosition {
   std::optional<record::Version> version;  // Empty if the service has never finished a batch.
   cluster::FeedPosition done;
@@ -49,12 +63,11 @@ Result<StoredPosition> read_position(const record::StateReader& view, const std:
   const auto stored = view.find_record(positions_collection, key);
   const auto value = record::find_value(view, positions_collection, key);
   if (!stored || !value) return StoredPosition{};
-  record::RowReader in{*value, "a position"};
-  const auto written = time_of(in.text("at"));
-  return in.result(StoredPosition{stored->version,
-                                  {in.number("revision"), in.number("changes")},
-                                  !written || now - *written > position_age_max,
-                                  stored->revision < placement::region_role(view).moved_at});
+  TRY_ASSIGN(const FollowerRow row,
+             json::read_strictly<FollowerRow>(*value, "a position", follower_row_fields));
+  const auto written = time_of(row.at);
+  return StoredPosition{stored->version, row.done, !written || now - *written > position_age_max,
+                        stored->revision < placement::region_role(view).moved_at};
 }
 
 // Returns the age of the oldest change. It compares replicated timestamps, so that a wrong clock on
@@ -183,11 +196,8 @@ Follower::Letter Follower::failed(Letter letter) const {
 
 record::Command Follower::position_update(std::optional<record::Version> version,
                                           const cluster::FeedPosition& up_to) const {
-  json::Value position = json::Value::object();
-  position.set("service", json::Value::string(service_));
-  position.set("revision", json::Value::number(up_to.revision));
-  if (up_to.changes != 0) position.set("changes", json::Value::number(up_to.changes));
-  position.set("at", json::Value::string(time_text(clock_.wall())));
+  const json::Value position =
+      json::write(FollowerRow{service_, up_to, time_text(clock_.wall())}, follower_row_fields);
   record::Condition condition;
   condition.version_is = version;
   condition.must_be_absent = !version;

@@ -43,9 +43,6 @@ bool Quarantines::settle_note(const placement::Placement& row) {
   Result<void> stored;
   // The row already shows a quarantine.
   if (placement::quarantine_of(row)) {
-    // A leader of release 0.5 drops the quarantine's reason when it rewrites the row, so the crash
-    // must be reported again.
-    if (row.quarantine.empty()) return true;
     if (!note.is_reported) stored = notes_->mark_reported(row.name);
   } else if (note.is_reported || row.releases > note.releases) {
     // An operator has ended the quarantine, possibly while this node was down. `releases` counts

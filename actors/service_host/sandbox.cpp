@@ -66,7 +66,9 @@ class MemoryCluster final : public cluster::Cluster {
   record::Revision revision() override { return state_->counters().revision; }
   cluster::Standing standing() override {
     // This node has started, is not draining, and is the leader and the only active node.
-    return {true, false, only_node, only_node, true, {only_node}};
+    cluster::Standing alone{true, false, only_node, only_node, true, {only_node}};
+    alone.cluster_version = record::newest_version();
+    return alone;
   }
   std::string make_operation_id() override { return "sandbox-" + std::to_string(++operations_); }
 
@@ -74,10 +76,11 @@ class MemoryCluster final : public cluster::Cluster {
     const record::Revision before = revision();
     record::LogBatch batch;
     batch.wall_millis = sys::millis_of(clock_.wall());
-    batch.batches.push_back({only_node, BootId{1}, 1, {std::move(command)}});
+    const auto version = static_cast<std::uint16_t>(record::newest_version());
+    batch.batches.push_back({only_node, BootId{1}, 1, {std::move(command)}, version});
     const auto outcomes =
         record::apply(*state_, declarations_, state_->counters().applied_index + 1, 1, batch,
-                      {limits::retention_window_ms});
+                      {.window_ms = limits::retention_window_ms, .version = version});
     if (revision() > before)
       for (const auto& done : std::exchange(waiting_, {})) done(revision());
     return outcomes.front().outcomes.front();

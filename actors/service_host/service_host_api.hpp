@@ -147,14 +147,3 @@ MAINSTAY_MESSAGE(services, mainstay::service_host::HostTick)
 MAINSTAY_MESSAGE(services, mainstay::service_host::StopDeadline)
 MAINSTAY_END_MESSAGES(services)
 MAINSTAY_OWN_MESSAGE(mainstay::service_host::CheckSoon)
-
-// These aliases keep the names that earlier releases used, for compatibility.
-namespace mainstay::service_host {
-using Tenure = ServiceEpoch;
-}  // namespace mainstay::service_host
-
-// These aliases keep the names that earlier releases used, for compatibility.
-namespace mainstay::service_host {
-using LookAtServices = ServicesProvider;
-using LookSoon = CheckSoon;
-}  // namespace mainstay::service_host

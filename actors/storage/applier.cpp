@@ -274,11 +274,10 @@ void Applier::maintain_log() {
   // serve_older_releases() causes that part of the log to be discarded if the stored rows allow a
   // downgrade:
   //
-  //   is_older      The rows are in a format older than this release's newest. Version 1 always
-  //                 counts, because release 0.5.0 cannot read any change of the version.
+  //   is_older      The rows are in a format older than this release's newest.
   //   is_converted  No row is newer than the current cluster version.
   const record::ClusterVersion rows = records_.newest_row_version();
-  const bool is_older = rows == 1 || rows < record::newest_version();
+  const bool is_older = rows < record::newest_version();
   const bool is_converted = rows <= records_.version();
   log_.serve_older_releases(is_older && is_converted && !shared_->on_trial, records_.applied());
   release_snapshot();

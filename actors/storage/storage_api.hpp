@@ -117,7 +117,6 @@ struct SnapshotLost {
 // Timers and other messages that the actors send to themselves.
 struct WriteQueued {};   // Makes the log writer commit its queued requests.
 struct ApplyQueued {};   // Makes the applier apply its queued entries.
-struct ReaderWaits {};   // Unused. It is kept because earlier releases declared it.
 struct CompactStep {};   // Makes the log writer discard the next part of the log.
 struct SyncTick {};      // Makes the applier sync the records and compact the log.
 struct SnapshotTick {};  // Makes the snapshots actor check timeouts and free space.
@@ -140,7 +139,7 @@ struct SharedState {
   // longest span that this time has recently skipped, and the revision of the last `mainstay time
   // reset`.
   std::atomic<std::uint64_t> time_gap_from{0}, time_gap_until{0}, time_reset{0};
-  std::atomic<record::ClusterVersion> version{1};  // The cluster version.
+  std::atomic<record::ClusterVersion> version{record::newest_version()};  // The cluster version.
   // Written by the snapshots actor.
   std::atomic<std::uint64_t> disk_free{0};
   std::atomic<std::uint64_t> disk_total{0};  // The size of the file system.
@@ -211,7 +210,6 @@ MAINSTAY_MESSAGE(storage, mainstay::storage::OwnOutcomes)
 MAINSTAY_MESSAGE(storage, mainstay::storage::PersistDone)
 MAINSTAY_MESSAGE(storage, mainstay::storage::PruneSnapshots)
 MAINSTAY_MESSAGE(storage, mainstay::storage::PullSnapshot)
-MAINSTAY_MESSAGE(storage, mainstay::storage::ReaderWaits)
 MAINSTAY_MESSAGE(storage, mainstay::storage::ScrubTick)
 MAINSTAY_MESSAGE(storage, mainstay::storage::Scrubbed)
 MAINSTAY_MESSAGE(storage, mainstay::storage::SnapshotCopied)

@@ -9,6 +9,7 @@
 
 #include "runtime/api/api.hpp"
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -127,8 +128,9 @@ std::string ShadowReader::difference(const upgrade::Plan& plan) {
     if (!answer_row || json::number_at(*answer_row, "question") != question_) continue;
     const json::Value* answers = answer_row->find("answers");
     if (answers == nullptr) continue;
-    const std::string part = upgrade::first_difference(
-        expected_, upgrade::answers_of(*answers), read(revision_).value_or(upgrade::Answers{}));
+    const std::string part =
+        upgrade::first_difference(expected_, json::read<upgrade::Answers>(*answers),
+                                  read(revision_).value_or(upgrade::Answers{}));
     if (!part.empty())
       return fmt::format(
           "node {} and a node that runs the old release return different results for the test "
@@ -147,7 +149,7 @@ Result<void> ShadowReader::answer(const upgrade::Plan& plan) {
   question_ = question;
   return write(answer_key(node_.value),
                json::Value::object({{"question", json::Value::number(question)},
-                                    {"answers", upgrade::to_value(*answers)}}));
+                                    {"answers", json::write(*answers)}}));
 }
 
 // Performs the shadow reads for a revision. Returns nothing after a temporary failure. A rejected

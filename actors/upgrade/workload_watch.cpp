@@ -18,15 +18,12 @@
 #include "runtime/placement/health.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::upgrader {
 
 namespace {
 
 constexpr const char* workloads_key = "workloads";
-// The first release that stores which workloads worked before an upgrade.
-constexpr const char* first_to_record_workloads = "0.7.0";
 // The longest outage of any kind that is tolerated. An unresponsive service may just be in a long
 // handler, and by default its host also waits this long before it replaces the service.
 constexpr Millis silence_max{10 * 60'000};
@@ -91,37 +88,18 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
       // An adapter's heartbeats (`flows`) can override its reported state, for example to show a
-      // stall. Release 0.6 reports no state for an adapter, which then appears to be starting.
-      // Under the old release, the heartbeats therefore override that state too. A `delay` is
-      // present only once all parts of the adapter have sent a heartbeat.
-      const bool is_up = one->state == Workload::State::working ||
-                         (one->state == Workload::State::starting && release == plan.from);
-      if (const auto flow = flows.find(name);
-          is_up && tables == &placement::adapters && flow != flows.end()) {
-        if (is_stalled(flow->second.state))
-          one = {Workload::State::stalled, flow->second.detail.empty()
-                                               ? std::string{to_string(flow->second.state)}
-                                               : flow->second.detail};
-        else if (flow->second.delay)
-          one = Workload{};
-      }
+      // stall.
+      const bool is_up = one->state == Workload::State::working;
+      const auto flow = flows.find(name);
+      if (is_up && tables == &placement::adapters && flow != flows.end() &&
+          is_stalled(flow->second.state))
+        one = {Workload::State::stalled, flow->second.detail.empty()
+                                             ? std::string{to_string(flow->second.state)}
+                                             : flow->second.detail};
       all.emplace(fmt::format("{} '{}'", tables->one, name), *std::move(one));
     }
   }
   return all;
-}
-
-// Returns the command that pauses the upgrade. Returns nothing if the plan is already paused, or
-// has changed since it was read.
-std::optional<record::Command> pause_for(const std::string& failure,
-                                         const record::StateReader& view, upgrade::Plan plan) {
-  const auto stored = record::find_value(view, upgrade::rows, upgrade::plan_key);
-  if (plan.paused || !stored || upgrade::plan_of(*stored).value_or(upgrade::Plan{}) != plan)
-    return std::nullopt;
-  plan.paused = true;
-  plan.cause = upgrade::Plan::Cause::other;
-  plan.why = failure + ". If it also failed before, resume the upgrade. Otherwise, roll it back";
-  return record::guarded_put(view, upgrade::rows, upgrade::plan_key, to_value(plan));
 }
 
 }  // namespace
@@ -144,7 +122,6 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
       worked.set(name, json::Value::boolean(one.state == Workload::State::working));
   // Step 2: rebuild `outages_` from the upgraded nodes. An outage that continues keeps its start
   // time from `before`.
-  std::optional<record::Command> pausing;
   auto before = std::exchange(outages_, {});
   for (const auto& [name, one] : workloads_under(plan.to, view, plan, wall)) {
     const std::string upgraded = name + " upgraded";
@@ -168,24 +145,13 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
     if (!fault_.empty() ||
         (now - outage.counts_from < one.patience() && now - outage.began < silence_max))
       continue;
-    const std::string failure =
-        fmt::format("{} does not work under release {}: {}", name, plan.to, one.detail);
-    // Roll back, unless the old release is too old to have recorded whether this workload worked.
-    // In that case, pause the upgrade so that an operator decides.
-    if (worked.find(name) != nullptr || !upgrade::is_older(plan.from, first_to_record_workloads)) {
-      fault_ = failure + ". To upgrade without it, pause it first";
-    } else if (!pausing) {
-      pausing = pause_for(failure, view, plan);
-      // An operator who resumes the upgrade accepts the failure, so the commit that pauses it also
-      // marks the workload as already failing.
-      if (pausing) worked.set(name, json::Value::boolean(false));
-    }
+    fault_ =
+        fmt::format("{} does not work under release {}: {}. To upgrade without it, pause it first",
+                    name, plan.to, one.detail);
   }
-  // Step 3: store `worked` if it has changed, together with any pause of the plan.
+  // Step 3: store `worked` if it has changed.
   if (worked == known || !view.find_collection(upgrade::rows)) return std::nullopt;
-  record::Command update = record::guarded_put(view, upgrade::rows, workloads_key, worked);
-  if (pausing) record::append(update, *std::move(pausing));
-  return update;
+  return record::guarded_put(view, upgrade::rows, workloads_key, worked);
 }
 
 }  // namespace mainstay::upgrader

@@ -1,8 +1,7 @@
 // Detects that an upgrade has stopped a workload, which is a service or an adapter, from working.
 //
-// The leader may still run a release that lacks this check. Each upgraded node therefore performs
-// the check itself and reports that the target release has failed, which makes a leader of any
-// release roll back. The record "workloads" stores whether each workload worked under the old
+// Each upgraded node performs the check and reports that the target release has failed, which makes
+// the leader roll back. The record "workloads" stores whether each workload worked under the old
 // release, so that the upgrade is not blamed for an earlier failure.
 #pragma once
 

@@ -17,13 +17,16 @@ void apply_in_memory(benchmark::State& state, MakeCommand make) {
   record::MemoryState tables;
   record::Declarations declarations;
   const record::ApplyOptions options{limits::retention_window_ms};
-  record::apply(tables, declarations, ++index, 1, {1, {sample_declarations()}}, options);
+  record::Batch declared = sample_declarations();
+  declared.version = static_cast<std::uint16_t>(options.version);
+  record::apply(tables, declarations, ++index, 1, {1, {declared}}, options);
   for (auto _ : state) {
     state.PauseTiming();
     record::LogBatch batch;
     batch.wall_millis = ++index;
     batch.batches.push_back(
         sample_batch(random, number, static_cast<std::size_t>(state.range(0)), make));
+    batch.batches.back().version = declared.version;
     state.ResumeTiming();
     benchmark::DoNotOptimize(record::apply(tables, declarations, index, 1, batch, options));
   }

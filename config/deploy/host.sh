@@ -385,11 +385,11 @@ Stop the node and move the data to $data, or start the cluster with the previous
 
 # Sets $reason if the answer is no.
 can_be_spared() {
-  if ask "$node" "$api" /sparez && response_has '"reason":' && ! response_has '"reason": *"old_leader"'; then
+  if ask "$node" "$api" /sparez && response_has '"reason":'; then
     reason=$(printf '%s\n' "$response" | sed -n 's/.*"detail": *"\([^"]*\)".*/\1/p')
     response_is_ok || response_has '"certificate_unusable"' # The new files have passed the check, and replace those.
   else
-    # The node does not respond, or release 0.5 is involved.
+    # The node does not respond.
     reason="this host cannot confirm that all other nodes are ready"
     [ "$(ready_peers)" = "$(wc -l <peers)" ]
   fi
@@ -435,13 +435,10 @@ restart() {
   timeout 300 systemctl restart mainstayd >&2 9>&- || [ $? = 124 ]
 }
 
-# The node checks changed programs again, with the restrictions of its unit. Releases before 0.8.0 do not.
+# The node checks changed programs again, with the restrictions of its unit.
 wait_for_actors() {
   [ -e "$work/released" ] && [ "$starts" != none ] && is_running || return 0
-  case $(as_node "/proc/$(tr -cd 0-9 <"$data/lock")/exe" --version) in
-    0.[5-7].*) return 0 ;;
-    '') [ -d "$data/programs" ] || return 0 ;;
-  esac
+  [ -n "$(as_node "/proc/$(tr -cd 0-9 <"$data/lock")/exe" --version)" ] || [ -d "$data/programs" ] || return 0
   if [ -n "$start" ]; then # The last result may be from before the restart.
     hold_actors
     release_actors

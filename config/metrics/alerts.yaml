@@ -225,12 +225,7 @@ groups:
             {{ $value | humanizeDuration }}. Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
           runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
       - alert: MainstayDeadLetters
-        # Releases up to 0.6.0 have only the counters.
-        expr: >-
-          (max by (job, adapter) (mainstay_adapter_dead_letters)
-          or sum by (job, adapter) (increase(mainstay_adapter_messages_total{result="parked"}[1h])) > 0
-          or sum by (job, adapter) (increase(mainstay_adapter_effects_total{result="parked"}[1h])) > 0
-          or sum by (job, adapter) (increase(mainstay_adapter_changes_parked_total[1h])) > 0) > 0
+        expr: max by (job, adapter) (mainstay_adapter_dead_letters) > 0
         labels: {severity: warning}
         annotations:
           summary: >-

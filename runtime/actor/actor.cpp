@@ -239,9 +239,7 @@ Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
                            {"limit", wanted}},
                           line);
   Page page{records_in(found)};
-  // A node of release 0.7.0 does not send the field "more". A full page then implies that more
-  // records may follow.
-  page.more = found.flag("more", page.size() == wanted);
+  page.more = found.flag("more", false);
   if (page.more && !limit)
     end_early("failed", "more than 200 records of '" + collection +
                             "' match. To read a page, give list a limit (at " + line.text() + ")");

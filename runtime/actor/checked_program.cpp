@@ -20,6 +20,7 @@
 #include "runtime/actor/deployed_program.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file_stamp.hpp"
@@ -55,14 +56,20 @@ bool is_deployed(const json::Value& definition) {
 
 }  // namespace
 
+void CheckedProgram::version_fields(json::Fields& f, Version& version) {
+  f("hash", version.hash);
+  f("files", version.files_hash);
+  f("definition", version.definition);
+}
+
 CheckedProgram::CheckedProgram(Options options)
     : options_{std::move(options)},
       kind_{options_.file.stem().string()},
       directory_{options_.file.parent_path()} {
   const auto row =
       json::parse(sys::read_file(options_.kept / "passed", 4 * limits::mib).value_or(""));
-  if (const json::Value* definition = row ? row->find("definition") : nullptr)
-    passed_ = Version{*definition, text_of(*row, "files"), text_of(*row, "hash")};
+  if (row && row->find("definition") != nullptr)
+    passed_ = json::read<Version>(*row, version_fields);
 }
 
 std::shared_ptr<const CheckedProgram::Current> CheckedProgram::current() const {
@@ -286,15 +293,11 @@ Result<void> CheckedProgram::stage(const Version& version) const {
 }
 
 Result<void> CheckedProgram::keep(const Version& version) const {
-  using json::Value;
   const sys::Path copy = options_.kept / version.files_hash;
   std::error_code error;
   if (!std::filesystem::exists(copy, error)) TRY(sys::rename_durably(options_.kept / "new", copy));
-  TRY(sys::write_file_durably(
-      options_.kept / "passed",
-      json::to_text(Value::object({{"hash", Value::string(version.hash)},
-                                   {"files", Value::string(version.files_hash)},
-                                   {"definition", version.definition}}))));
+  TRY(sys::write_file_durably(options_.kept / "passed",
+                              json::to_text(json::write(version, version_fields))));
   for (std::filesystem::directory_iterator at{options_.kept, error}, end; !error && at != end;
        at.increment(error))
     if (at->is_directory(error) && at->path() != copy) TRY(sys::remove_durably(at->path()));

@@ -30,6 +30,10 @@
 #include "runtime/actor/worker.hpp"
 #include "runtime/placement/rows.hpp"
 
+namespace mainstay::json {
+class Fields;
+}
+
 namespace mainstay::actor {
 
 // Only one thread may call `refresh()`. Any thread may call current().
@@ -66,6 +70,7 @@ class CheckedProgram {
     json::Value definition;
     std::string files_hash, hash;
   };
+  static void version_fields(json::Fields& f, Version& version);
 
   // Lists the installed program files.
   ProgramFiles list() const;

@@ -166,7 +166,7 @@ std::size_t Draft::written_bytes() const {
 }
 
 Result<void> Draft::check_size() const {
-  if (reads_.size() + minimums_.size() > turn_conditions_max || read_bytes_ > read_bytes_max)
+  if (reads_.size() > turn_conditions_max || read_bytes_ > read_bytes_max)
     return fail(Errc::too_large, "a turn can read at most 200 records with 4 MiB in total");
   if (queries_.size() > record::command_ranges_max)
     return fail(Errc::too_large, "a turn can make at most 1,000 queries");
@@ -215,8 +215,6 @@ void Draft::add_step(const Draft& turn) {
     else if (!turn.reads_.at(name).value.empty())
       actions_.push_back({ActionKind::remove, name.first, name.second, {}});
   }
-  for (const auto& [name, seen] : turn.guard_rows_)
-    actions_.push_back({ActionKind::put, name.first, name.second, Bytes{std::string{"{}"}}});
   if (start != 0 && start != actions_.size() && !MUTANT(actor_batch_is_one_commit))
     steps_.push_back(static_cast<std::uint32_t>(start));
   action_bytes_ += turn.written_bytes();
@@ -226,10 +224,8 @@ Draft::Extent Draft::absorb(Draft&& turn) {
   add_step(turn);
   std::erase_if(turn.reads_, [](const auto& seen) { return seen.second.is_from_batch; });
   reads_.merge(turn.reads_);
-  reads_.merge(turn.guard_rows_);
   for (Query& one : turn.queries_)
     if (known_query(one.range) == nullptr) queries_.push_back(std::move(one));
-  minimums_.insert(minimums_.end(), turn.minimums_.begin(), turn.minimums_.end());
   // merge() leaves behind the records that the batch has already written. The turn's values then
   // replace them.
   writes_.merge(turn.writes_);
@@ -257,9 +253,12 @@ record::Command Draft::command() const {
     if (seen.version != 0) condition.version_is = seen.version;
     command.checks.push_back({name.first, name.second, std::move(condition)});
   }
-  for (const auto& [range, rows] : queries_)
-    if (has_steps() && !is_unchecked(range.kind)) command.ranges.push_back({range, rows->digest});
-  if (!MUTANT(actor_minimum_unchecked)) command.balances = minimums_;
+  for (const auto& [range, rows] : queries_) {
+    if (!is_unchecked(range.kind)) command.ranges.push_back({range, rows->digest});
+    // This deliberate bug requires only that a single balance has not fallen.
+    if (MUTANT(actor_balance_may_rise) && range.limit == 1 && !rows->quantities.empty())
+      command.balances.push_back({range.collection, range.dimensions, rows->quantities.front()});
+  }
   command.actions = actions_;
   command.steps = steps_;
   if (MUTANT(actor_batch_keeps_last_value)) keep_last_values(command);

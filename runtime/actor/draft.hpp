@@ -40,7 +40,6 @@ class Records {
   // Blocks until the replica has applied every write that was acknowledged before the call.
   virtual Result<void> catch_up() = 0;
   virtual Result<std::shared_ptr<const record::StateReader>> view() = 0;
-  virtual record::ClusterVersion version() = 0;
 
   // Returns a collection's parsed declaration, which is valid until the next call. Errors:
   // not_ready, also if the collection does not exist.
@@ -74,15 +73,9 @@ class Draft {
   };
 
   explicit Draft(Records& records, Draft* batch = nullptr)
-      : records_{records},
-        batch_{batch},
-        version_{batch ? batch->version_ : records.version()},
-        stamp_{batch ? batch->stamp_ : HlcStamp{}} {}
+      : records_{records}, batch_{batch}, stamp_{batch ? batch->stamp_ : HlcStamp{}} {}
 
   Records& records() { return records_; }
-  // Returns whether the cluster version supports commands with several steps and range conditions.
-  // If it does not, each batch has only one turn.
-  bool has_steps() const { return version_ >= record::serial_turns_version; }
 
   Result<Bytes> get(const std::string& collection, const std::string& key);
   // Returns whether the record exists. Unlike get(), this adds no condition.
@@ -157,23 +150,14 @@ class Draft {
   // this draft.
   Result<const record::RangeRows*> query(const record::RowRange& range);
   const Query* known_query(const record::RowRange& range) const;
-  // Makes concurrent turns that query the collection conflict, by adding a row that they all write
-  // to `guard_rows_`. It is used at cluster versions that have no conditions on ranges.
-  Result<void> take_guard_row(const std::string& collection);
   // Returns the writes of this draft and its batch to the collection, by key.
   std::map<std::string, Bytes> written_to(const std::string& collection) const;
   Result<Balances> read_balances(const std::string& ledger, const record::Dimensions& at);
 
   Records& records_;
   Draft* const batch_;
-  const record::ClusterVersion version_;
   std::map<Name, Read> reads_;
   std::vector<Query> queries_;
-  // Cluster versions without range conditions use these two fields instead. `minimums_` requires
-  // that a balance has not fallen below the value that was read. `guard_rows_` holds the rows that
-  // every querying turn writes, so that concurrent turns conflict.
-  std::vector<record::BalanceCheck> minimums_;
-  std::map<Name, Read> guard_rows_;
   std::map<Name, Write> writes_;  // The last value of each record.
   // The net change of each ledger balance, by ledger and combination of dimension values.
   std::map<Name, Decimal> movements_;

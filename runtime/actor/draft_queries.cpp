@@ -12,9 +12,7 @@
 //   writes_      The uncommitted value of each written record. An empty value is a deletion.
 //   movements_   The uncommitted change of each ledger position.
 //
-// Cluster versions below 5 have no range conditions, and has_steps() is false for them.
-// `guard_rows_` and `minimums_` then protect the reads instead. MUTANT() is false, except in test
-// builds that plant a bug on purpose.
+// MUTANT() is false, except in test builds that plant a bug on purpose.
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -23,7 +21,6 @@
 #include <fmt/format.h>
 
 #include "runtime/actor/draft.hpp"
-#include "runtime/actor/follow.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/record/index_key.hpp"
@@ -44,11 +41,6 @@ constexpr std::uint32_t all_rows = std::numeric_limits<std::uint32_t>::max();
 // page of 100 rows with 2 uncommitted deletions needs 103 rows.
 std::uint32_t rows_for(std::size_t wanted, std::size_t changed) {
   return static_cast<std::uint32_t>(wanted + 1 + (MUTANT(actor_range_too_short) ? 0 : changed));
-}
-
-Failure needs_range_conditions() {
-  return fail(Errc::not_ready,
-              "this query needs cluster version 5. Run `mainstay upgrade finalize`");
 }
 
 // Returns the record's value at `pointer`. If there is none, it returns a JSON object, which never
@@ -142,25 +134,11 @@ Result<const record::RangeRows*> Draft::query(const record::RowRange& range) {
   if (const Query* own = known_query(range)) return own->rows.get();
   if (const Query* shared = batch_ != nullptr ? batch_->known_query(range) : nullptr)
     return queries_.emplace_back(*shared).rows.get();
-  if (!has_steps()) TRY(take_guard_row(range.collection));
   TRY_ASSIGN(const auto* declared, records_.declaration(range.collection));
   TRY_ASSIGN(const auto view, or_wait(records_.view()));
   TRY_ASSIGN(auto rows, record::read_range(*view, *declared, range));
   queries_.push_back({range, std::make_shared<const record::RangeRows>(std::move(rows))});
   return queries_.back().rows.get();
-}
-
-// Protects a query at cluster versions without range conditions, where no condition detects an
-// added record or an increased balance. The replica first catches up, so that the query sees all
-// earlier commits. Every turn that queries a collection also reads and writes one record, the
-// collection's guard row. Of two concurrent turns, only one can therefore commit.
-Result<void> Draft::take_guard_row(const std::string& collection) {
-  const Name name{follow_positions, "%queries/" + collection};
-  if (guard_rows_.contains(name)) return {};
-  if (!MUTANT(actor_stale_view)) TRY(or_wait(records_.catch_up()));
-  TRY_ASSIGN(Read seen, read_stored(name));
-  if (!MUTANT(actor_guard_row_missing)) guard_rows_[name] = std::move(seen);
-  return {};
 }
 
 // Returns the uncommitted writes of this draft and its batch to the collection, by key.
@@ -197,7 +175,6 @@ Result<Draft::Page> Draft::list(const std::string& collection, const std::string
 // Returns all records that have `value` in the index.
 Result<Draft::Page> Draft::find(const std::string& collection, const std::string& index,
                                 const json::Value& value) {
-  if (!has_steps()) return needs_range_conditions();
   if (!record::index_key(value))
     return fail(Errc::invalid_argument, "an index has no arrays or objects to find");
   const auto written = written_to(collection);
@@ -255,11 +232,7 @@ Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
                                .collection = ledger,
                                .limit = is_single ? 1 : all_rows,
                                .dimensions = record::in_order(declared, at)};
-  const bool is_new = known_query(range) == nullptr;
   TRY_ASSIGN(const auto* stored, query(range));
-  // Without range conditions, require instead that the balance has not fallen at commit time.
-  if (is_new && is_single && (!has_steps() || MUTANT(actor_balance_may_rise)))
-    minimums_.push_back({ledger, at, stored->keys.empty() ? Decimal{} : stored->quantities[0]});
   for (std::size_t row = 0; row < stored->keys.size(); ++row) {
     Decimal& sum = sums[stored->keys[row]];
     TRY_ASSIGN(sum, sum.plus(stored->quantities[row]));
@@ -271,7 +244,6 @@ Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
 }
 
 Result<Draft::Balances> Draft::balances(const std::string& ledger, const record::Dimensions& at) {
-  if (!has_steps()) return needs_range_conditions();
   TRY_ASSIGN(Balances found, read_balances(ledger, at));
   if (found.size() <= found_balances_max) return found;
   return fail(Errc::too_large,
@@ -280,7 +252,6 @@ Result<Draft::Balances> Draft::balances(const std::string& ledger, const record:
 
 Result<Decimal> Draft::balance(const std::string& ledger, const record::Dimensions& at) {
   TRY_ASSIGN(const auto declared, ledger_of(ledger));
-  if (!has_steps() && at.size() < declared.dimensions.size()) return needs_range_conditions();
   TRY_ASSIGN(const Balances found, read_balances(ledger, at));
   Decimal sum{0, declared.scale};
   for (const auto& [dimensions, quantity] : found) {

@@ -15,7 +15,6 @@
 #include "runtime/actor/follow_page.hpp"
 #include "runtime/actor/follow_position.hpp"
 #include "runtime/actor/recovery.hpp"
-#include "runtime/record/ranges.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -35,27 +34,21 @@ std::string Following::problem(const record::StateReader& view) const {
   return {};
 }
 
-Result<Following::Step> Following::next(const record::StateReader& view, bool routes,
-                                        record::ClusterVersion version) {
+Result<Following::Step> Following::next(const record::StateReader& view, bool routes) {
   if (rules_.empty()) {
-    Step step =
-        routes && version >= record::serial_turns_version ? retire_last_rules(view) : Step{};
+    Step step = routes ? retire_last_rules(view) : Step{};
     step.routed = view.counters().revision;
     return step;
   }
   // The feed position is also stored in a collection that is replicated to the other region, and
-  // that collection must be declared first. `serial_turns_version` is the first cluster version
-  // that has this collection and that remembers removed (retired) rules.
-  if (routes && version >= record::serial_turns_version &&
-      !view.find_collection(replicated_follow_positions))
+  // that collection must be declared first.
+  if (routes && !view.find_collection(replicated_follow_positions))
     return Step{record::declare_rows(replicated_follow_positions,
                                      R"({"description":"Positions of actors in the change feed"})"),
                 0,
                 {}};
   FollowPosition position = read_follow_position(view, kind_, seen_);
   position.adopt(rules_);
-  position.names_by_message = version >= record::serial_turns_version;
-  if (version < record::serial_turns_version) position.retired.clear();
   if (position.loaded.size() == rules_.size())
     return follow_feed(view, routes, std::move(position));
   Result<Step> step = Step{{}, 0, {}};

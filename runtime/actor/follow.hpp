@@ -16,7 +16,6 @@
 
 #include "runtime/actor/settings.hpp"
 #include "runtime/cluster/changes.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::actor {
 
@@ -52,7 +51,7 @@ class Following {
 
   // Returns the next step. Of the shards into which an actor kind is divided, only one routes. The
   // others pass false for `routes`, and only learn how far routing has progressed.
-  Result<Step> next(const record::StateReader& view, bool routes, record::ClusterVersion version);
+  Result<Step> next(const record::StateReader& view, bool routes);
   const std::vector<FollowRule>& rules() const { return rules_; }
   // Returns the reason why a follow rule cannot deliver anything, or "" if there is no problem.
   std::string problem(const record::StateReader& view) const;

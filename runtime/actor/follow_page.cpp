@@ -526,12 +526,10 @@ std::string Following::Page::name_for(const std::string& key, const FollowRule& 
       fmt::format("\n{} {} {}", version.stamp.millis, version.stamp.counter, is_initial);
   if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
   std::string name = named(commit_at(version.revision).operation);
-  // The name derives from the adapter's inbound message if `names_by_message` is set. At earlier
-  // cluster versions it is not set, and the name derives from the idempotency key. If a row already
-  // exists under either name, that name is used, so that a duplicate is recognized.
+  // A row that was stored before cluster version 5 has the name from the idempotency key, even if
+  // an adapter made the write. Such a name is kept, so that a duplicate is recognized.
   if (const std::string message = inbound_message_of(change);
-      !message.empty() && !view_.find_record(collection_, name) &&
-      (position_.names_by_message || view_.find_record(collection_, named(message))))
+      !message.empty() && !view_.find_record(collection_, name))
     name = named(message);
   // A handled message leaves a tombstone, which is kept longer than the change is in the feed.
   const auto known = view_.find_record(collection_, name);

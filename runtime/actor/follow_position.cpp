@@ -15,11 +15,10 @@
 #include <utility>
 
 #include "runtime/actor/follow.hpp"
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/placement/region_role.hpp"
-#include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -33,70 +32,55 @@ constexpr std::uint64_t position_age_ms_max = 1'800'000;
 constexpr record::Revision position_revisions_max = 10'000, position_peer_revisions_max = 1'000;
 constexpr std::size_t retired_rules_max = 64;
 
-std::set<std::string> rules_at(const json::Value& row, const char* field) {
-  std::set<std::string> rules;
-  for (const json::Value& rule : items_at(row, field))
-    if (rule.is(json::Type::string)) rules.insert(rule.text());
-  return rules;
+// The row of a kind, which is the same in both collections.
+struct PositionRow {
+  std::string kind;
+  FollowPosition position;
+  record::FeedMark mark;  // The position in terms of both regions' revisions.
+};
+
+void region_stamp_fields(json::Fields& f, std::uint32_t& region, HlcStamp& stamp) {
+  f("region", region);
+  f("millis", stamp.millis);
+  f("counter", stamp.counter);
 }
 
-json::Value rules_value(const std::set<std::string>& rules) {
-  json::Array items;
-  for (const std::string& rule : rules) items.push_back(json::Value::string(rule));
-  return json::Value::array(std::move(items));
+void routed_fields(json::Fields& f, RoutedVersions& routed) {
+  f("revision", routed.done.revision);
+  f("changes", routed.done.changes);
+  f("stamps", routed.stamps, region_stamp_fields);
+  f("overlap", routed.overlap);
 }
 
-std::uint32_t small_number_at(const json::Value& row, const char* field) {
-  return static_cast<std::uint32_t>(number_at(row, field));
+void retired_rule_fields(json::Fields& f, std::string& id, RetiredRule& rule) {
+  routed_fields(f, rule);
+  f("rule", id);
+  f.optional("other_method", rule.had_other_method);
+  f.optional("heir", rule.has_heir);
 }
 
-RoutedVersions routed_in(const json::Value& row) {
-  RoutedVersions routed{.done = {number_at(row, "revision"), number_at(row, "changes")},
-                        .overlap = number_at(row, "overlap")};
-  for (const json::Value& one : items_at(row, "stamps"))
-    routed.stamps[small_number_at(one, "region")] = {number_at(one, "millis"),
-                                                     small_number_at(one, "counter")};
-  return routed;
-}
-
-json::Value routed_value(const RoutedVersions& routed) {
-  using json::Value;
-  json::Array stamps;
-  for (const auto& [region, stamp] : routed.stamps)
-    stamps.push_back(Value::object({{"region", Value::number(region)},
-                                    {"millis", Value::number(stamp.millis)},
-                                    {"counter", Value::number(stamp.counter)}}));
-  return Value::object({{"revision", Value::number(routed.done.revision)},
-                        {"changes", Value::number(routed.done.changes)},
-                        {"stamps", Value::array(std::move(stamps))},
-                        {"overlap", Value::number(routed.overlap)}});
-}
-
-FollowPosition position_in(const json::Value& row) {
-  FollowPosition position{routed_in(row)};
-  position.loaded = rules_at(row, "loaded");
-  position.loading = text_of(row, "loading");
-  position.after = text_of(row, "after");
-  position.reloading = rules_at(row, "reloading");
-  position.reload_after = number_at(row, "reload_after");
-  for (const json::Value& one : items_at(row, "retired"))
-    position.retired[text_of(one, "rule")] = {routed_in(one), flag_at(one, "other_method"),
-                                              flag_at(one, "heir")};
-  return position;
-}
-
-// Returns the row's position in terms of both regions' revisions.
-record::FeedMark mark_in(const json::Value& row) {
-  return {small_number_at(row, "region"), number_at(row, "revision"), small_number_at(row, "peer"),
-          number_at(row, "peer_revision")};
+void position_row_fields(json::Fields& f, PositionRow& row) {
+  FollowPosition& position = row.position;
+  routed_fields(f, position);
+  f("service", row.kind);
+  f("loaded", position.loaded);
+  f("region", row.mark.region);
+  if (f.is_reading()) row.mark.revision = position.done.revision;
+  f("peer", row.mark.peer);
+  f("peer_revision", row.mark.peer_revision);
+  f.optional("loading", position.loading);
+  f.when(!position.loading.empty(), "after", position.after);
+  f.optional("reloading", position.reloading);
+  f.when(!position.reloading.empty(), "reload_after", position.reload_after);
+  f.optional("retired", position.retired, retired_rule_fields);
 }
 
 // Converts a feed position that the other region saved to this region's revisions. `arrived` is the
-// local revision at which `row` was stored here. The saved position cannot cover any change that
+// local revision at which its row was stored here. The saved position cannot cover any change that
 // arrived here after that revision.
-void translate(FollowPosition& position, const record::StateReader& view, const json::Value& row,
-               record::Revision arrived) {
-  const record::Revision resumed = record::resume_after(view, mark_in(row));
+void translate(FollowPosition& position, const record::StateReader& view,
+               const record::FeedMark& mark, record::Revision arrived) {
+  const record::Revision resumed = record::resume_after(view, mark);
   // The stored revisions are the other region's. Those that cannot be converted become 0, which
   // means unknown.
   if (resumed != position.done.revision) {
@@ -244,12 +228,8 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
       own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
   const bool has_moved =
       was_away && (shared.revision != 0 || !has_peer_left_alone(view, kind, own.revision));
-  // Release 0.7.0 does not update the replicated row (`shared`). That row is therefore stale if it
-  // is older than the local row (`own`), or if the other region runs a release that does not write
-  // it.
-  const bool is_shared_stale =
-      shared.revision < own.revision ||
-      (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);
+  // Release 0.7.0 saved only the local row, so stored data may have a replicated row that is older.
+  const bool is_shared_stale = shared.revision < own.revision;
   const record::Record& stored = has_moved ? shared : own;
   const auto row = json::parse(stored.value.view());
   // Without a usable row, start at the newest revision with no rule loaded.
@@ -265,16 +245,17 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
     return fresh;
   }
 
-  FollowPosition position = position_in(*row);
+  auto saved = json::read<PositionRow>(*row, position_row_fields);
+  FollowPosition position = std::move(saved.position);
   // Mark the position for saving if the primary region has changed, if it was saved too long or too
   // many revisions ago, or if the replicated row is older than the local row.
   position.is_old =
       was_away || counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
       counters.revision > stored.revision + position_revisions_max ||
       (pairing.is_paired() &&
-       pairing.position > mark_in(*row).peer_revision + position_peer_revisions_max) ||
+       pairing.position > saved.mark.peer_revision + position_peer_revisions_max) ||
       (shared.revision < own.revision && view.find_collection(replicated_follow_positions));
-  if (has_moved) translate(position, view, *row, shared.revision);
+  if (has_moved) translate(position, view, saved.mark, shared.revision);
   position.done = std::max(position.done, seen);
   if (position.done.revision < counters.floor) {
     skip_gap(position, counters.revision);
@@ -285,30 +266,8 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
 
 record::Command save_follow_position(const record::StateReader& view, const std::string& kind,
                                      const FollowPosition& position) {
-  using json::Value;
   const record::FeedMark mark = record::mark_at(view, position.done.revision);
-  Value row = routed_value(position);
-  row.set("service", Value::string(kind));
-  row.set("loaded", rules_value(position.loaded));
-  row.set("region", Value::number(mark.region));
-  row.set("peer", Value::number(mark.peer));
-  row.set("peer_revision", Value::number(mark.peer_revision));
-  if (!position.loading.empty()) {
-    row.set("loading", Value::string(position.loading));
-    row.set("after", Value::string(position.after));
-  }
-  if (!position.reloading.empty()) {
-    row.set("reloading", rules_value(position.reloading));
-    row.set("reload_after", Value::number(position.reload_after));
-  }
-  json::Array retired;
-  for (const auto& [id, rule] : position.retired) {
-    Value& one = retired.emplace_back(routed_value(rule));
-    one.set("rule", Value::string(id));
-    if (rule.had_other_method) one.set("other_method", Value::boolean(true));
-    if (rule.has_heir) one.set("heir", Value::boolean(true));
-  }
-  if (!retired.empty()) row.set("retired", Value::array(std::move(retired)));
+  const json::Value row = json::write(PositionRow{kind, position, mark}, position_row_fields);
   record::Command command = record::guarded_put(view, follow_positions, kind, row);
   if (view.find_collection(replicated_follow_positions))
     record::append(command, record::guarded_put(view, replicated_follow_positions, kind, row));

@@ -3,9 +3,9 @@
 // for the actor. An added rule first "loads" the collection, which means that it receives all
 // existing records.
 //
-// The position is stored twice. One row stays in its region and is also used by release 0.7.0. The
-// other row is replicated, so that the other region can continue from it. docs/formats/actors.md
-// lists the fields. This code does no I/O.
+// The position is stored twice. One row stays in its region. The other row is replicated, so that
+// the other region can continue from it. docs/formats/actors.md lists the fields. This code does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -67,9 +67,6 @@ struct FollowPosition : RoutedVersions {
   bool has_other_rules = false;  // True if the stored row has a renamed or removed rule.
   // True if the kind ran before the primary region changed, but its position is not available.
   bool is_lost = false;
-  // True if a message about an adapter's write derives its name from the inbound message that the
-  // adapter processed, instead of from the write's idempotency key.
-  bool names_by_message = false;
   // If the change feed no longer reaches back to the position, this is the time at which the
   // position was saved. Otherwise it is 0.
   std::uint64_t gap_millis = 0;

@@ -32,7 +32,6 @@ class MemoryRecords : public Records {
   Result<std::shared_ptr<const record::StateReader>> view() override {
     return std::shared_ptr<const record::StateReader>{state_};
   }
-  record::ClusterVersion version() override { return cluster_version; }
 
   const record::StateReader& state() const { return *state_; }
   // Commits the command at the cluster time `millis`, as a log entry of its own.
@@ -40,15 +39,14 @@ class MemoryRecords : public Records {
     const std::uint64_t index = state_->counters().applied_index + 1;
     if (command.operation.empty()) command.operation = "entry-" + std::to_string(index);
     TRY(record::validate(command));
-    record::LogBatch entry{millis, {{NodeId{1}, BootId{1}, index, {}, cluster_version}}};
+    const auto version = static_cast<std::uint16_t>(record::newest_version());
+    record::LogBatch entry{millis, {{NodeId{1}, BootId{1}, index, {}, version}}};
     entry.batches.front().commands.push_back(std::move(command));
     return record::apply(*state_, declarations_, index, 1, entry,
-                         {.window_ms = limits::retention_window_ms, .version = cluster_version})
+                         {.window_ms = limits::retention_window_ms, .version = version})
         .front()
         .outcomes.front();
   }
-
-  std::uint16_t cluster_version = record::serial_turns_version;
 
  private:
   const std::shared_ptr<record::MemoryState> state_ = std::make_shared<record::MemoryState>();

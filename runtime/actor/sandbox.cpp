@@ -192,7 +192,6 @@ struct Sandbox::Impl {
 };
 
 Sandbox::Sandbox() : impl_{std::make_unique<Impl>()} {
-  impl_->records.cluster_version = record::newest_version();
   declare(follow_positions);
 }
 

@@ -181,7 +181,7 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       continue;
     }
     // These turns need a command of their own, so they wait if the batch already has turns.
-    batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
+    batch.is_closed = item.runs_alone || item.failures != 0;
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
     auto [turn, ahead] = prepare(group, draft, item);

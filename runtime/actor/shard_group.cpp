@@ -44,7 +44,7 @@ std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft
 // worker dies during the group, each item is retried individually.
 Shard::Group Shard::run_group(Draft& draft) {
   Group group;
-  if (ready_.size() < 2 || !draft.has_steps() || !program_.has_groups()) return group;
+  if (ready_.size() < 2 || !program_.has_groups()) return group;
   std::vector<Item*> items;
   json::Array requests;
   std::size_t turns = 0, bytes = 0;

@@ -177,7 +177,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
       options_.shard == 0 && !route.is_in_flight &&
       (!program_.methods().empty() || view.find_record(follow_positions, options_.kind));
   const std::string disagreement = agree_on_rules(view);
-  auto step = following_.next(view, routes, records_.version());
+  auto step = following_.next(view, routes);
   is_behind_feed_ = step && step->routed_before != never_millis;
   if (step) is_loading_ = step->is_loading;
   if (step) routed_ = step->routed;
@@ -491,7 +491,7 @@ bool Shard::pass_barrier() {
   }
   const auto view = records_.view();
   if (!view) return false;
-  if (const auto step = following_.next(**view, false, records_.version())) routed_ = step->routed;
+  if (const auto step = following_.next(**view, false)) routed_ = step->routed;
   barrier_revision_ = (*view)->counters().revision;
   barrier_slots_ = used_slots(**view, options_, mail::Lane::message);
   ++barriers_;

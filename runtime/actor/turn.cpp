@@ -264,9 +264,6 @@ class Execution {
   Result<void> send_for_answer(const Value& effect) {
     std::string reply_to = text_of(effect, "reply_to");
     TRY(check_known(context_.kind, context_.program, reply_to));
-    if (draft_.records().version() < mail::answers_version)
-      return fail(Errc::not_ready,
-                  "reply_to requires cluster version 5. Run `mainstay upgrade finalize`");
     return send(effect, std::move(reply_to));
   }
 
@@ -359,13 +356,9 @@ class Execution {
   template <class NameOf>
   Result<std::string> unused_name(const std::string& collection, const NameOf& name_of) {
     std::string cause = derived_id(context_.kind, message_);
-    // The ID starts with a prefix that identifies the actor, but only after the upgrade is
-    // finalized (has_steps()). Until then, the other region may run the same turn with release
-    // 0.7.0, which has no prefix, and both must derive the same ID.
-    if (draft_.has_steps()) {
-      const std::string prefix = cluster::effect_prefix(context_.kind, key_);
-      cause.replace(0, prefix.size(), prefix);
-    }
+    // The ID starts with a prefix that identifies the actor.
+    const std::string prefix = cluster::effect_prefix(context_.kind, key_);
+    cause.replace(0, prefix.size(), prefix);
     std::string name = name_of(fmt::format("{}-{}", cause, effects_));
     TRY_ASSIGN(const bool is_taken, draft_.peek(collection, name));
     if (!is_taken) return name;

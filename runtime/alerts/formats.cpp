@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <string_view>
 #include <utility>
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -59,11 +57,7 @@ std::string mail_body(std::string_view text) {
 }
 
 std::string hmac_base64(std::string_view key, std::string_view text) {
-  const std::string hex = tls::hmac_sha256_hex(key, text);
-  std::string bytes;
-  for (std::size_t at = 0; at < hex.size(); at += 2)
-    bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
-  return base64(bytes);
+  return base64(tls::hmac_sha256(key, text));
 }
 
 json::Value webhook_body(const Message& message) {
@@ -133,7 +127,7 @@ std::string mail_of(const Channel& channel, const Message& message) {
   // Message-ID, and the body. The Message-ID is <MILLIS.HASH@DOMAIN>, with 16 hex digits of a hash
   // and the sender's domain.
   return fmt::format(
-      "Date: {:%a, %d %b %Y %H:%M:%S} +0000\r\n"
+      "Date: {} +0000\r\n"
       "From: Mainstay <{}>\r\n"
       "To: {}\r\n"
       "Subject: {}\r\n"
@@ -142,7 +136,7 @@ std::string mail_of(const Channel& channel, const Message& message) {
       "MIME-Version: 1.0\r\n"
       "Content-Type: text/plain; charset=UTF-8\r\n"
       "Content-Transfer-Encoding: base64\r\n\r\n{}",
-      fmt::gmtime(static_cast<std::time_t>(millis / 1'000)), channel.from,
+      utc_text(message.time, "%a, %d %b %Y %H:%M:%S"), channel.from,
       fmt::join(channel.to, ",\r\n "), subject_field(title_of(message)), millis,
       tls::sha256_hex(channel.name + body), channel.from.substr(channel.from.find('@')), body);
 }

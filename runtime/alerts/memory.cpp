@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/doctor/findings.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::alerts {
@@ -13,6 +12,22 @@ namespace mainstay::alerts {
 namespace {
 
 constexpr std::size_t crashes_kept_max = 1'000;
+
+// The content of the saved file.
+struct SavedMemory {
+  bool is_running = false;
+  std::vector<std::uint64_t> crashes_ms;
+  json::Value sent;
+  std::optional<std::map<std::string, std::uint64_t>> stops;
+};
+
+void saved_fields(json::Fields& f, SavedMemory& saved) {
+  f("running", saved.is_running);
+  f("crashes", saved.crashes_ms,
+    [](json::Fields& crash, std::uint64_t& time) { crash("time_ms", time); });
+  f("sent", saved.sent);
+  f.optional("stopped", saved.stops);
+}
 
 bool is_recent(std::uint64_t time_ms, WallTime now) {
   const std::uint64_t now_ms = sys::millis_of(now);
@@ -23,18 +38,12 @@ bool is_recent(std::uint64_t time_ms, WallTime now) {
 }  // namespace
 
 Memory::Memory(std::string_view text, WallTime now) {
-  const json::Value saved = json::parse(text).value_or(json::Value{});
-  if (flag_at(saved, "running")) crashes_ms_.push_back(sys::millis_of(now));
-  for (const json::Value& crash : items_at(saved, "crashes"))
-    if (const auto time = number_at(crash, "time_ms");
-        is_recent(time, now) && crashes_ms_.size() < crashes_kept_max)
-      crashes_ms_.push_back(time);
-  if (const json::Value* stopped = find(saved, "stopped", json::Type::object)) {
-    Stops& stops = stops_.emplace();
-    for (const json::Member& one : stopped->members())
-      stops[one.first] = number_at(*stopped, one.first);
-  }
-  if (const json::Value* sent = saved.find("sent")) sent_ = *sent;
+  auto saved = json::read<SavedMemory>(json::parse(text).value_or(json::Value{}), saved_fields);
+  if (saved.is_running) crashes_ms_.push_back(sys::millis_of(now));
+  for (const std::uint64_t time : saved.crashes_ms)
+    if (is_recent(time, now) && crashes_ms_.size() < crashes_kept_max) crashes_ms_.push_back(time);
+  stops_ = std::move(saved.stops);
+  sent_ = std::move(saved.sent);
 }
 
 // Records since when each adapter or service has been stopped. The stop time is the time of the
@@ -75,18 +84,9 @@ json::Value Memory::take_sent() {
 }
 
 std::string Memory::text(const json::Value& sent, bool is_running) const {
-  json::Array crashes;
-  for (const std::uint64_t time : crashes_ms_)
-    crashes.push_back(to_json(doctor::Params{{"time_ms", time}}));
-  doctor::Params members{{"running", is_running},
-                         {"crashes", json::Value::array(std::move(crashes))},
-                         {"sent", sent_.is(json::Type::null) ? sent : sent_}};
-  if (stops_) {
-    doctor::Params stopped;
-    for (const auto& [subject, since] : *stops_) stopped.emplace_back(subject.c_str(), since);
-    members.emplace_back("stopped", to_json(stopped));
-  }
-  return well_formed(json::to_text(to_json(members)));
+  const SavedMemory saved{is_running, crashes_ms_, sent_.is(json::Type::null) ? sent : sent_,
+                          stops_};
+  return well_formed(json::to_text(json::write(saved, saved_fields)));
 }
 
 }  // namespace mainstay::alerts

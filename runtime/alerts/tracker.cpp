@@ -20,6 +20,7 @@
 #include <utility>
 
 #include "runtime/alerts/causes.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/tls/digest.hpp"
@@ -33,6 +34,15 @@ namespace {
 constexpr std::size_t alerts_max = 500;
 constexpr std::chrono::hours resolved_kept{1};
 constexpr std::chrono::hours growth_wait_max{1};
+
+// The fields of Tracker::Sent, which is private and therefore cannot be named here.
+constexpr auto sent_fields = [](json::Fields& f, auto& sent) {
+  f("time_ms", sent.time_ms);
+  f("resolved", sent.resolved);
+  f("receiver", sent.receiver);
+  f("updates", sent.updates);
+  f.optional("extent", sent.extent);
+};
 
 bool is_critical(const doctor::Problem& problem) {
   return problem.severity == doctor::Severity::critical;
@@ -364,12 +374,8 @@ json::Value Tracker::shared() const {
       if (channel.starts_with(owed_prefix) &&
           !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
         continue;
-      channels.push_back(to_json(doctor::Params{{"channel", channel},
-                                                {"time_ms", sent.time_ms},
-                                                {"resolved", sent.resolved},
-                                                {"receiver", sent.receiver},
-                                                {"updates", sent.updates}}));
-      if (sent.extent) channels.back().set("extent", json::Value::number(*sent.extent));
+      channels.push_back(to_json(doctor::Params{{"channel", channel}}));
+      json::write_into(channels.back(), sent, sent_fields);
     }
     if (channels.empty()) continue;
     items.push_back(to_json(doctor::Params{{"id", id},
@@ -390,9 +396,7 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
     if (is_ignored(text_of(item, "code"), definition)) continue;
     for (const json::Value& entry : items_at(item, "sent")) {
       const std::string channel = text_of(entry, "channel");
-      Sent sent{number_at(entry, "time_ms"), flag_at(entry, "resolved"), text_of(entry, "receiver"),
-                std::nullopt, number_at(entry, "updates")};
-      if (entry.find("extent") != nullptr) sent.extent = number_at(entry, "extent");
+      auto sent = json::read<Sent>(entry, sent_fields);
       if (!is_kept(channel, sent, definition, now)) continue;
       const auto [at, is_new] = alerts_.try_emplace(text_of(item, "id"));
       Alert& alert = at->second;

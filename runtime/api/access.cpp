@@ -8,6 +8,7 @@
 
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/oidc/provider.hpp"
 #include "runtime/record/fences.hpp"
@@ -189,10 +190,26 @@ bool affects_all_collections(const Access& access) {
          path.starts_with("/v1/zones/") || path == "/v1/erase";
 }
 
-std::string grants_text(const std::vector<std::string>& grants) {
-  json::Array items;
-  for (const std::string& grant : grants) items.push_back(json::Value::string(grant));
-  return json::to_text(json::Value::array(std::move(items)));
+void public_token_fields(json::Fields& f, TokenRecord& token) {
+  f("name", token.name);
+  f("role", token.role, json::Named{role_names});
+  f.optional("collections", token.collections);
+  f.optional("read", token.read);
+  f.optional("audit", token.audit);
+  f.optional("calls", token.calls);
+  f.optional("subject", token.subject);
+  f.optional("created_by", token.created_by);
+  f.optional("creator_subject", token.creator_subject);
+  f("created", token.created);
+  f("expires", token.expires);
+}
+
+void stored_token_fields(json::Fields& f, TokenRecord& token) {
+  f("hash", token.hash);
+  f.optional("grants", token.grants);
+  f.optional("write", token.write);
+  f.optional("operate", token.operate);
+  public_token_fields(f, token);
 }
 
 Failure unknown_token() {
@@ -321,74 +338,36 @@ std::string hash_of_token(std::string_view token) {
 
 Result<TokenRecord> parse_token_record(std::string_view json) {
   TRY_ASSIGN(const json::Value value, json::parse(json));
-  TokenRecord token;
-  token.name = text_of(value, "name");
-  token.hash = text_of(value, "hash");
-  token.created = text_of(value, "created");
-  const auto role = role_of(text_of(value, "role"));
-  if (!role || token.hash.empty())
+  auto token = json::read<TokenRecord>(value, stored_token_fields);
+  if (!role_of(text_of(value, "role")) || token.hash.empty())
     return fail(Errc::corrupt,
                 "the stored token record is corrupted: its role or hash is missing or invalid");
-  token.role = *role;
-  // A `region` token is stored as a reader with this flag, for compatibility with release 0.5.
+  if (token.expires == "") token.expires.reset();
   if (value.find("region") != nullptr) token.role = Role::region;
-  if (const std::string expires = text_of(value, "expires"); !expires.empty())
-    token.expires = expires;
-  if (const json::Value* given = value.find("collections");
-      given != nullptr && token.role != Role::region) {
-    if (!given->is(json::Type::array))
-      return fail(Errc::corrupt,
-                  "the stored token record is corrupted: its list of allowed collections is not a "
-                  "JSON array");
-    token.collections.emplace();
-    for (const json::Value& item : given->items())
-      if (item.is(json::Type::string)) token.collections->push_back(item.text());
-  }
-  for (const auto& [field, list] : {std::pair{"read", &token.read},
-                                    {"write", &token.write},
-                                    {"operate", &token.operate},
-                                    {"calls", &token.calls},
-                                    {"grants", &token.grants}})
-    for (const json::Value& item : items_at(value, field))
-      if (item.is(json::Type::string)) list->push_back(item.text());
-  token.created_by = text_of(value, "created_by");
-  token.creator_subject = text_of(value, "creator_subject");
-  token.audit = flag_at(value, "audit");
-  token.subject = text_of(value, "subject");
+  // A token without this list may access everything, so an invalid list must not count as missing.
+  if (token.role == Role::region)
+    token.collections.reset();
+  else if (!token.collections && value.find("collections") != nullptr)
+    return fail(Errc::corrupt,
+                "the stored token record is corrupted: its list of allowed collections is not a "
+                "JSON array");
   return token;
 }
 
 std::string token_members(const TokenRecord& token) {
-  std::string text = "\"name\":";
-  json::append_string(text, token.name);
-  text += ",\"role\":\"" + std::string{to_string(token.role)} + "\"";
-  if (token.collections) text += ",\"collections\":" + grants_text(*token.collections);
-  // Earlier releases ignore the fields `read`, `audit` and `calls`. That is safe, because each of
-  // them only adds permissions.
-  if (!token.read.empty()) text += ",\"read\":" + grants_text(token.read);
-  if (token.audit) text += ",\"audit\":true";
-  if (!token.calls.empty()) text += ",\"calls\":" + grants_text(token.calls);
-  for (const auto& [field, value] : {std::pair{R"(,"subject":)", &token.subject},
-                                     {R"(,"created_by":)", &token.created_by},
-                                     {R"(,"creator_subject":)", &token.creator_subject}})
-    if (!value->empty()) json::append_string(text.append(field), *value);
-  text += ",\"created\":\"" + token.created + "\",\"expires\":";
-  text += token.expires ? "\"" + *token.expires + "\"" : "null";
-  return text;
+  const std::string object = json::to_text(json::write(token, public_token_fields));
+  return object.substr(1, object.size() - 2);
 }
 
 std::string to_json(const TokenRecord& token) {
-  std::string start = "{\"hash\":\"" + token.hash + "\",";
-  if (!token.grants.empty()) start += "\"grants\":" + grants_text(token.grants) + ",";
-  if (!token.write.empty()) start += "\"write\":" + grants_text(token.write) + ",";
-  if (!token.operate.empty()) start += "\"operate\":" + grants_text(token.operate) + ",";
-  if (token.role != Role::region) return start + token_members(token) + "}";
-  // Release 0.5 cannot list its tokens if any has an unknown role. A `region` token is therefore
-  // stored as a reader without access to any collection, plus a flag that release 0.5 ignores.
-  TokenRecord stored = token;
-  stored.role = Role::reader;
-  stored.collections.emplace();
-  return start + token_members(stored) + ",\"region\":true}";
+  if (token.role != Role::region) return json::to_text(json::write(token, stored_token_fields));
+  // A `region` token is stored as a reader without access to any collection, plus a flag.
+  TokenRecord reader = token;
+  reader.role = Role::reader;
+  reader.collections.emplace();
+  json::Value row = json::write(reader, stored_token_fields);
+  row.set("region", json::Value::boolean(true));
+  return json::to_text(row);
 }
 
 namespace {

@@ -78,8 +78,6 @@ Bytes stored_author(const Call& call, const Bytes& author) {
 }
 
 void list_person(const CallPtr& call, const std::function<void()>& then) {
-  // Earlier cluster versions have no collection of people.
-  if (call->backend().cluster().cluster_version < record::erasure_version) return then();
   const auto write = [call](record::Command command, const std::function<void()>& next) {
     command.operation = call->backend().make_operation_id();
     call->backend().submit(

@@ -83,8 +83,3 @@ Result<json::Value> envelope_of(const http::Request& request);
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at);
 
 }  // namespace mainstay::api
-
-// Aliases for names that earlier releases published. They remain for compatibility.
-namespace mainstay::api {
-using Place = BodyLocation;
-}  // namespace mainstay::api

@@ -15,7 +15,6 @@
 #include "runtime/api/times.hpp"
 #include "runtime/record/retention.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::api {
 
@@ -38,14 +37,8 @@ json::Array uncertain_spans(const record::StateReader& view, const record::TimeS
   json::Array spans;
   for (const record::TimeState::Uncertain& span : state.uncertain)
     spans.push_back(uncertain_span(span.from, span.until));
-  const ClockStatus& clock = cluster.clock;
-  // Cluster versions before `majority_time_version` record no spans. While the clocks of such a
-  // cluster disagree, all times count as unreliable, which is the span from 0 without an end.
-  const bool records_nothing = cluster.cluster_version < record::majority_time_version;
-  if (records_nothing && clock.millis != 0 && !clock.confirmed)
-    spans.push_back(uncertain_span(0, 0));
-  else if (ahead_ms > record::time_tolerance_ms)
-    spans.push_back(uncertain_span(record::last_commit_by(view, state, clock.millis), 0));
+  if (ahead_ms > record::time_tolerance_ms)
+    spans.push_back(uncertain_span(record::last_commit_by(view, state, cluster.clock.millis), 0));
   return spans;
 }
 
@@ -62,15 +55,7 @@ Result<Write> time_reset_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY(check_no_members(call.request, wrong_at));
   TRY_ASSIGN(std::string operation, operation_for(call));
-  const ClusterView cluster = call.backend().cluster();
-  if (cluster.cluster_version < record::majority_time_version)
-    return fail(Errc::conflict,
-                "resetting the cluster time requires cluster version 3, but the cluster has "
-                "version " +
-                    std::to_string(cluster.cluster_version) +
-                    ". Upgrade all nodes to release 0.6.0 or later, and run `mainstay time reset "
-                    "--raise-version`. During an upgrade, run `mainstay upgrade finalize` first");
-  if (!cluster.clock.confirmed)
+  if (!call.backend().cluster().clock.confirmed)
     return fail(Errc::conflict,
                 "cannot reset the cluster time because no majority of the nodes' clocks agrees. "
                 "Correct the clocks or start the missing nodes, and try again");

@@ -45,13 +45,8 @@ void drop_item_factor(const CallPtr& call) {
   if (equals == std::string::npos || !Decimal::parse(factor.substr(equals + 1)))
     return call->refuse({Errc::invalid_argument, "a factor has the form BX=120"});
   change_rows(call, "drop factor", *key + " " + factor,
-              [call, key = *key, factor, equals](const record::StateReader& view,
-                                                 const std::string&) -> Result<Write> {
-                if (call->backend().cluster().cluster_version < integration::item_factors_version)
-                  return fail(
-                      Errc::conflict,
-                      "dropping a factor needs cluster version 5. Run `mainstay upgrade finalize` "
-                      "first");
+              [key = *key, factor, equals](const record::StateReader& view,
+                                           const std::string&) -> Result<Write> {
                 Write write;
                 TRY_ASSIGN(write.command,
                            integration::drop_factor(
@@ -69,8 +64,7 @@ void provide_rows_and_drop_factor(const CallPtr& call) {
     return view && !(*view)->find_collection(integration::hub::states);
   }();
   // A request that drop_item_factor() will reject anyway must not declare the collection.
-  if (!lacks_rows || !item_key_of(*call) || !call->request.query.empty() ||
-      call->backend().cluster().cluster_version < integration::item_factors_version)
+  if (!lacks_rows || !item_key_of(*call) || !call->request.query.empty())
     return drop_item_factor(call);
   record::Command command;
   for (const integration::DeclaredCollection& one : integration::hub_collections())

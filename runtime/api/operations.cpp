@@ -22,7 +22,6 @@
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::api {
 
@@ -226,15 +225,6 @@ void read_operation(const CallPtr& call) {
        });
 }
 
-// Returns true if confirming a fence could hide a duplicate write. After a take-over, the lost
-// region may have applied the write without this region knowing it yet. A client that is told
-// "fenced" sends the write again, so it would then exist twice. Only a recent cluster version
-// reports such a duplicate as a conflict when the lost region returns.
-bool would_hide_duplicate(const Call& call, const record::StateReader& view) {
-  return record::read_pairing(view).awaits_return() &&
-         call.backend().cluster().cluster_version < record::distinct_histories_version;
-}
-
 // Responds to a fence request. `outcome` is the result of the fence command. It is replaced if the
 // key has a more specific outcome for this caller, such as that of a call to an actor.
 void answer_fence(const CallPtr& call, const std::string& id, record::Outcome outcome) {
@@ -242,11 +232,6 @@ void answer_fence(const CallPtr& call, const std::string& id, record::Outcome ou
   if (!view) return call->refuse(view.error(), id);
   if (const auto known = operation_for_caller(call->principal, **view, id))
     outcome = record::answered_form(known->outcome);
-  if (outcome.refused && would_hide_duplicate(*call, **view))
-    return call->refuse({Errc::wrong_region,
-                         "this region will not apply the write, but the lost region may have "
-                         "applied it. Fence the key in that region when it has returned"},
-                        id);
   const bool whole = call->principal.covers_reading("*");
   Response response = operation_response(**view, outcome, operation_json(id, outcome, 0, whole));
   response.headers.emplace_back(session_header, session_of(call->backend().revision()));
@@ -266,17 +251,8 @@ void fence_operation(const CallPtr& call) {
     return check_no_body(call->request);
   }();
   if (!checked) return call->refuse(checked.error());
-  const bool has_scopes = call->backend().cluster().cluster_version >= record::fence_marks_version;
-  // Older cluster versions cannot limit a fence to the caller's collections and actor methods. With
-  // those versions, a fence requires the role writer. Otherwise, a token that may only call actors
-  // could cancel any write.
-  if (!has_scopes && !call->principal.need(Role::writer))
-    return call->refuse({Errc::conflict,
-                         "fencing a call requires cluster version 5. Retry the call with the same "
-                         "Idempotency-Key, or run `mainstay upgrade finalize`"});
   record::Command command =
-      record::fence_command(call->request.captures.at(0),
-                            has_scopes ? fence_scope_of(call->principal) : record::FenceScope{});
+      record::fence_command(call->request.captures.at(0), fence_scope_of(call->principal));
   if (auto named = check_operation_name(command.operation); !named)
     return call->refuse(named.error());
   if (auto valid = record::validate(command); !valid) return call->refuse(valid.error());

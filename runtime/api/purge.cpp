@@ -52,11 +52,7 @@ namespace hub = integration::hub;
 constexpr std::uint64_t shrink_seconds_max = 20ULL * 366 * 86'400;
 constexpr std::size_t purge_filters_max = 8;
 
-Result<void> check_may_remove(const Call& call, const record::StateReader& view) {
-  if (call.backend().cluster().cluster_version < integration::purge_version)
-    return fail(Errc::conflict,
-                "purging, shrinking and erasing need cluster version 4, because earlier releases "
-                "could send the data again. Run `mainstay upgrade finalize` first");
+Result<void> check_may_remove(const record::StateReader& view) {
   if (const auto role = placement::region_role(view); role.is_standby)
     return fail(Errc::wrong_region,
                 "only the primary region can remove data. Send the request to "
@@ -121,8 +117,6 @@ Result<integration::PurgeSelection> purge_selection_of(const Call& call,
                                                        const record::StateReader& view,
                                                        Members& members) {
   integration::PurgeSelection selection{std::string{call.request.captures.at(0)}};
-  selection.marks_lots =
-      call.backend().cluster().cluster_version >= integration::marked_lots_version;
   // The status of a lot that is still in stock must not be purged.
   if (selection.collection == "lot_status") selection.holds_stock = stock_locations_in(view);
   // An order that its stock moves have reopened stays, even if the caller may not read them.
@@ -170,7 +164,7 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
   if (ledger_in(view, selection.collection))
     return fail(Errc::conflict, "cannot purge '" + selection.collection +
                                     "', because the entries of a ledger are permanent");
-  TRY(check_may_remove(call, view));
+  TRY(check_may_remove(view));
   if (!selection.only_counts) TRY(check_peer_follows(call, view));
   if (!selection.key.empty() && !view.find_record(selection.collection, selection.key))
     return fail(Errc::not_found, fmt::format("collection '{}' has no record '{}'",
@@ -294,10 +288,6 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const bool is_dry_run, members.flag("dry_run"));
   TRY_ASSIGN(const bool ends_history, members.flag("history"));
   TRY(members.finish());
-  if (ends_history && call->backend().cluster().cluster_version < record::erasure_version)
-    return fail(Errc::conflict,
-                "erasing a record's history needs cluster version 5. Run `mainstay upgrade "
-                "finalize` first");
   TRY_ASSIGN(auto view, call->backend().view());
   // A text below the minimum length is accepted only if it is a person's account. That is checked
   // only on the first page, because that page may erase the account itself.
@@ -329,7 +319,7 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   const bool may_have_work = !page.command.actions.empty() || !after.empty() || !page.next.empty();
   const bool is_local = placement::region_role(*view).is_standby && may_have_work &&
                         std::ranges::all_of(page.command.actions, is_audit);
-  if (!is_dry_run && !is_local) TRY(check_may_remove(*call, *view));
+  if (!is_dry_run && !is_local) TRY(check_may_remove(*view));
   if (is_dry_run) page.command = {};
   json::Array matches;
   for (const auto& match : page.matches) {
@@ -363,10 +353,10 @@ Result<void> set_shrink_age(const CallPtr& call, Members& members) {
   if (!seconds) return members.location().wrong(R"(requires the field "after_seconds")");
   TRY(members.finish());
   change_rows(call, "set shrink age", fmt::format("{} {}s", adapter, *seconds),
-              [call, adapter, age = std::chrono::seconds{*seconds}](
-                  const record::StateReader& view, const std::string&) -> Result<Write> {
+              [adapter, age = std::chrono::seconds{*seconds}](const record::StateReader& view,
+                                                              const std::string&) -> Result<Write> {
                 TRY(check_placed(view, placement::adapters, adapter));
-                if (age.count() != 0) TRY(check_may_remove(*call, view));
+                if (age.count() != 0) TRY(check_may_remove(view));
                 Write write;
                 write.command = record::single(integration::put_shrink_age(adapter, age));
                 return write;

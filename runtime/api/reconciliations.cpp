@@ -5,6 +5,7 @@
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"

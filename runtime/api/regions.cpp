@@ -185,7 +185,7 @@ Result<PlannedAction> add_action_of(const Call& call, std::string& wrong_at) {
   return PlannedAction{"add region", pair.peer,
                        tool_command({"region", "add", pair.peer, "--this", pair.self}),
                        [pair](const auto& view, const auto& here) {
-                         return region::plan_add(view, here.now_millis, pair, here.version);
+                         return region::plan_add(view, here.now_millis, pair);
                        }};
 }
 
@@ -203,7 +203,7 @@ Result<PlannedAction> times_action_of(const Call& call, std::string& wrong_at) {
                               std::to_string(times.silence_ms) + "ms";
   return PlannedAction{"set region times", options, "mainstay region set " + options,
                        [times](const auto& view, const auto& here) {
-                         return region::plan_times(view, here.now_millis, times, here.version);
+                         return region::plan_times(view, here.now_millis, times);
                        }};
 }
 

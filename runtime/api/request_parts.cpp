@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/limits.hpp"
 
 namespace mainstay::api {
@@ -260,34 +261,16 @@ Result<void> check_no_body(const http::Request& request) {
 }
 
 std::string token_of_position(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string token;
-  token.reserve(2 * bytes.size());
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    token += digits[byte >> 4];
-    token += digits[byte & 15];
-  }
-  return token;
+  return hex(bytes);
 }
 
 Result<std::string> position_of_token(std::string_view token) {
-  const auto digit = [](char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-  };
-  std::string bytes;
-  bool formed = token.size() % 2 == 0 && token.size() <= 4 * limits::lmdb_key_bytes_max;
-  for (std::size_t i = 0; formed && i < token.size(); i += 2) {
-    const int high = digit(token[i]), low = digit(token[i + 1]);
-    formed = high >= 0 && low >= 0;
-    bytes += static_cast<char>(high * 16 + low);
-  }
-  if (!formed)
+  auto bytes = bytes_of_hex(token);
+  if (!bytes || token.size() > 4 * limits::lmdb_key_bytes_max || lower(token) != token)
     return fail(Errc::invalid_argument,
                 "the parameter 'after' must be copied from the field 'next' of the previous page "
                 "of results");
-  return bytes;
+  return *std::move(bytes);
 }
 
 std::string etag_of(record::Version version) {

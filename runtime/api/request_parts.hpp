@@ -97,9 +97,3 @@ std::string text_of(const record::Condition& condition);
 Hash128 request_hash(std::initializer_list<std::string_view> parts);
 
 }  // namespace mainstay::api
-
-// Aliases for names that earlier releases published. They remain for compatibility.
-namespace mainstay::api {
-inline constexpr auto& place_of_token = position_of_token;
-inline constexpr auto& token_of_place = token_of_position;
-}  // namespace mainstay::api

@@ -67,13 +67,6 @@ Result<RetentionChange> retention_change_of(const Call& call, std::string& wrong
 
 Result<Write> retention_write_of(const Call& call, const RetentionChange& change) {
   TRY_ASSIGN(const auto view, call.backend().view());
-  if (const auto version = call.backend().cluster().cluster_version;
-      version < record::retention_setting_version)
-    return fail(Errc::conflict,
-                fmt::format("changing the retention window requires cluster version 3, but the "
-                            "cluster has version {}. Upgrade all nodes to release 0.6.0 or later, "
-                            "and run `mainstay upgrade finalize`",
-                            version));
   const std::uint64_t before = retention_hours_in(*view);
   // Shortening the retention window requires `accept_loss`. A retry is exempt, because it only
   // returns the outcome of its first attempt.
@@ -92,22 +85,6 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
   return write;
 }
 
-// Wraps the callback `audit` to give a clear error if the write was rejected with not_found. That
-// happens if a concurrent downgrade has removed the collection that stores the setting.
-Afterwards reporting_downgrade(const CallPtr& call, Afterwards audit) {
-  return [call, audit = std::move(audit)](const Result<record::Outcome>& outcome,
-                                          const std::string& operation,
-                                          std::function<void()> answer) {
-    if (outcome && outcome->refused == Errc::not_found)
-      answer = [call] {
-        call->refuse({Errc::conflict,
-                      "the retention window was not changed, because the cluster was downgraded "
-                      "below version 3 in the meantime"});
-      };
-    audit(outcome, operation, std::move(answer));
-  };
-}
-
 void submit_retention(const CallPtr& call, const RetentionChange& change) {
   auto write = retention_write_of(*call, change);
   if (!write) return call->refuse(write.error());
@@ -117,8 +94,7 @@ void submit_retention(const CallPtr& call, const RetentionChange& change) {
         return http::json_response(
             200, fmt::format(R"({{"result":"the retention window is {} hours"}})", hours));
       },
-      reporting_downgrade(call,
-                          audited(call, "set retention", fmt::format("{} hours", change.hours))));
+      audited(call, "set retention", fmt::format("{} hours", change.hours)));
 }
 
 void change_retention(const CallPtr& call) {

@@ -39,9 +39,6 @@ namespace {
 constexpr std::size_t sign_in_bytes_max = 16 * limits::kib;
 constexpr std::size_t ended_sessions_max = 16;
 constexpr std::size_t stand_in_name_bytes_max = 64;
-// The first cluster version whose nodes all honor the field `grants` of a session token. Earlier
-// releases ignore that field.
-constexpr record::ClusterVersion session_grants_version = 5;
 
 CallPtr sign_in_call(const ContextPtr& context, http::Request request,
                      const http::Responder& responder, Principal principal) {
@@ -94,10 +91,9 @@ std::string name_of_person(const oidc::Person& person) {
   return beginning_of("user " + person.subject, stand_in_name_bytes_max);
 }
 
-NewToken session_token(const oidc::Person& person, std::uint64_t now,
-                       record::ClusterVersion version) {
+NewToken session_token(const oidc::Person& person, std::uint64_t now) {
   TokenRecord token;
-  if (version >= session_grants_version) token.grants = person.rights->grants;
+  token.grants = person.rights->grants;
   token.name = name_of_person(person);
   token.subject = person.subject;
   token.role = role_of(person.rights->role).value_or(Role::open);
@@ -145,8 +141,7 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
     return sign_in_call(asked.context, asked.request, asked.responder, std::move(caller));
   };
   if (!person.rights) return deny(call_with(""), person.rights.error());
-  const NewToken made = session_token(person, sys::millis_of(asked.context->clock.wall()),
-                                      asked.backend().cluster().cluster_version);
+  const NewToken made = session_token(person, sys::millis_of(asked.context->clock.wall()));
   const CallPtr call = call_with(made.id);
   // The idempotency key is derived from the attempt, so that the attempt gets only one token, even
   // if the provider accepts its code twice.

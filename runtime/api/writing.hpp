@@ -74,8 +74,3 @@ WriteSize write_size_of(const Call& call);
 bool reject_if_overloaded(const Call& call);
 
 }  // namespace mainstay::api
-
-// Aliases for names that earlier releases published. They remain for compatibility.
-namespace mainstay::api {
-inline constexpr auto& look_for_repetitions = check_for_duplicates;
-}  // namespace mainstay::api

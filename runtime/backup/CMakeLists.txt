@@ -11,5 +11,5 @@ mainstay_library(backup
           archive/mark.cpp lineage.cpp restore/new_adapter.cpp retirement.cpp restore/undone_log.cpp
           archive/scan.cpp predecessor.cpp verification.cpp
   DEPENDS mainstay_base mainstay_sys mainstay_consensus mainstay_record mainstay_remote mainstay_store mainstay_wire
-  PRIVATE_DEPENDS mainstay_cluster mainstay_integration mainstay_placement mainstay_upgrade
+  PRIVATE_DEPENDS mainstay_cluster mainstay_integration mainstay_placement mainstay_tls mainstay_upgrade
                   OpenSSL::Crypto PkgConfig::CURL PkgConfig::PUGIXML PkgConfig::ZSTD)

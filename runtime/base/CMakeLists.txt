@@ -1,10 +1,10 @@
 mainstay_library(base
   SOURCES checksum.cpp decimal.cpp definition_table.cpp ids.cpp journal.cpp json.cpp json_errors.cpp json_items.cpp json_validate.cpp
-          log.cpp result.cpp time_text.cpp utf8.cpp base64.cpp
-  DEPENDS tl::expected fmt::fmt
-  PRIVATE_DEPENDS PkgConfig::XXHASH spdlog::spdlog Boost::json)
+          log.cpp result.cpp time_text.cpp utf8.cpp base64.cpp hex.cpp http_date.cpp json_fields.cpp url.cpp
+  DEPENDS fmt::fmt
+  PRIVATE_DEPENDS PkgConfig::CURL PkgConfig::XXHASH spdlog::spdlog Boost::json)
 # These need shared libraries. As a unit of their own, they stay out of the programs of durable actors.
 set_target_properties(mainstay_base PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(checksum.cpp definition_table.cpp journal.cpp log.cpp PROPERTIES UNITY_GROUP shared)
-set_source_files_properties(decimal.cpp ids.cpp json.cpp json_errors.cpp json_items.cpp json_validate.cpp result.cpp time_text.cpp
-                            utf8.cpp PROPERTIES UNITY_GROUP plain)
+set_source_files_properties(decimal.cpp ids.cpp json.cpp json_errors.cpp json_fields.cpp json_items.cpp json_validate.cpp result.cpp
+                            time_text.cpp utf8.cpp PROPERTIES UNITY_GROUP plain)

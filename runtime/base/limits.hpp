@@ -188,9 +188,3 @@ static_assert(command_read_bytes_max < entry_read_bytes_max, "every command gets
 static_assert(snapshot_chunk_bytes * snapshot_chunks_in_flight_max < link_output_bytes_max);
 
 }  // namespace mainstay::limits
-
-// Former names of constants. Earlier releases published them, so they remain as aliases.
-namespace mainstay::limits {
-inline constexpr auto& token_look_ms_max = token_recheck_ms_max;
-inline constexpr auto& token_looks_max = token_rechecks_max;
-}  // namespace mainstay::limits

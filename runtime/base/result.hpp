@@ -2,12 +2,11 @@
 // as I/O or invalid input. Use ASSERT for programming errors.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-
-#include <tl/expected.hpp>
 
 #include "runtime/base/assert.hpp"
 
@@ -42,7 +41,7 @@ struct Error {
 // Returns a text such as "not_found: collection 'orders' holds no record 'A-1'".
 std::string to_string(const Error& error);
 
-using Failure = tl::unexpected<Error>;
+using Failure = std::unexpected<Error>;
 
 // Creates an error that converts to any Result, for example:
 //
@@ -51,16 +50,17 @@ inline Failure fail(Errc code, std::string message) {
   return Failure{Error{code, std::move(message)}};
 }
 
+// Result crosses the interface of adapter libraries, so its layout must not change.
 template <class T>
-class [[nodiscard]] Result : public tl::expected<T, Error> {
+class [[nodiscard]] Result : public std::expected<T, Error> {
  public:
-  using tl::expected<T, Error>::expected;
+  using std::expected<T, Error>::expected;
 };
 
 template <>
-class [[nodiscard]] Result<void> : public tl::expected<void, Error> {
+class [[nodiscard]] Result<void> : public std::expected<void, Error> {
  public:
-  using tl::expected<void, Error>::expected;
+  using std::expected<void, Error>::expected;
 };
 
 }  // namespace mainstay

@@ -1,6 +1,8 @@
 #include "runtime/base/time_text.hpp"
 
+#include <clocale>
 #include <cstdio>
+#include <ctime>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
@@ -19,6 +21,20 @@ std::string time_text(WallTime time) {
       static_cast<long>(clock.hours().count()), static_cast<long>(clock.minutes().count()),
       static_cast<long>(clock.seconds().count()), static_cast<long>(clock.subseconds().count()));
   return out;
+}
+
+std::string utc_text(std::chrono::sys_seconds time, const char* format) {
+  // A library that is loaded later, such as an ODBC driver, may change the program's locale.
+  static auto* const english = ::newlocale(LC_ALL_MASK, "C", nullptr);
+  const std::time_t seconds = time.time_since_epoch().count();
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  char out[128];
+  return {out, ::strftime_l(out, sizeof out, format, &parts, english)};
+}
+
+std::string utc_text(WallTime time, const char* format) {
+  return utc_text(std::chrono::floor<std::chrono::seconds>(time), format);
 }
 
 namespace {

@@ -15,4 +15,8 @@ std::string time_text(WallTime time);  // Returns a text such as "2026-01-02T03:
 // "2026-01-02T11:04:05.5+08:00". Digits after the milliseconds are ignored.
 std::optional<WallTime> time_of(std::string_view text);
 
+// Formats a time in UTC. `format` is as for strftime(), such as "%FT%TZ". Names are in English.
+std::string utc_text(std::chrono::sys_seconds time, const char* format);
+std::string utc_text(WallTime time, const char* format);
+
 }  // namespace mainstay

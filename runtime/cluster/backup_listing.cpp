@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/record/rows.hpp"
@@ -11,55 +12,58 @@ namespace mainstay::cluster::backups {
 
 namespace {
 
-json::Value span_value(const std::string& from, const std::string& until) {
-  return json::Value::object(
-      {{"from", json::Value::string(from)}, {"until", json::Value::string(until)}});
+// A flag that is stored as the field "kind", with one of two names.
+void kind_field(json::Fields& f, bool& flag, const char* if_set, const char* otherwise) {
+  std::string kind;
+  f.read_only("kind", kind);
+  f.write_only("kind", std::string_view{flag ? if_set : otherwise});
+  if (f.is_reading()) flag = kind == if_set;
 }
 
-json::Value restorable_window_value(const Listing::Window& window) {
-  json::Value value = span_value(window.from, window.until);
-  value.set("first_entry", json::Value::number(window.first));
-  value.set("last_entry", json::Value::number(window.last));
-  return value;
+void window_fields(json::Fields& f, Listing::Window& window) {
+  f("from", window.from);
+  f("until", window.until);
+  f("first_entry", window.first);
+  f("last_entry", window.last);
 }
 
-json::Value restorable_windows_value(const std::vector<Listing::Window>& windows) {
-  json::Array items;
-  for (const Listing::Window& window : windows) items.push_back(restorable_window_value(window));
-  return json::Value::array(std::move(items));
+void hole_fields(json::Fields& f, Listing::Hole& hole) {
+  f("from", hole.from);
+  f("until", hole.until);
+  kind_field(f, hole.is_lost, "lost", "not_kept");
 }
 
-Listing::Window restorable_window_of(const json::Value& value) {
-  return {text_of(value, "from"), text_of(value, "until"), json::number_at(value, "first_entry"),
-          json::number_at(value, "last_entry")};
+void loss_fields(json::Fields& f, Listing::Loss& loss) {
+  window_fields(f, loss.span);
+  f("number", loss.number);
 }
 
-json::Value listed_set_value(const Listing::Set& set) {
-  using json::Value;
-  Value value = Value::object({{"set", Value::string(set.name)},
-                               {"kind", Value::string(set.is_full ? "full" : "increment")},
-                               {"at", Value::string(set.at)},
-                               {"entry", Value::number(set.entry)}});
-  record::set_if_any(value, "until", set.until);
-  if (set.bytes != 0) value.set("bytes", Value::number(set.bytes));
-  record::set_if_any(value, "damage", set.damage);
-  record::set_if_any(value, "verified_at", set.verified_at);
-  json::Array files;
-  for (const std::string& file : set.damaged_log) files.push_back(Value::string(file));
-  if (!files.empty()) value.set("damaged_log", Value::array(std::move(files)));
-  if (set.unchecked_log != 0) value.set("unchecked_log", Value::number(set.unchecked_log));
-  return value;
+void listed_set_fields(json::Fields& f, Listing::Set& set) {
+  f("set", set.name);
+  kind_field(f, set.is_full, "full", "increment");
+  f("at", set.at);
+  f("entry", set.entry);
+  f.optional("until", set.until);
+  f.optional("bytes", set.bytes);
+  f.optional("damage", set.damage);
+  f.optional("verified_at", set.verified_at);
+  f.optional("damaged_log", set.damaged_log);
+  f.optional("unchecked_log", set.unchecked_log);
 }
 
-Listing::Set listed_set_of(const json::Value& value) {
-  Listing::Set set{text_of(value, "set"),           text_of(value, "at"),
-                   text_of(value, "until"),         text_of(value, "kind") == "full",
-                   json::number_at(value, "entry"), json::number_at(value, "bytes"),
-                   text_of(value, "damage"),        text_of(value, "verified_at")};
-  for (const json::Value& file : json::items_at(value, "damaged_log"))
-    set.damaged_log.push_back(file.text());
-  set.unchecked_log = json::number_at(value, "unchecked_log");
-  return set;
+void listing_fields(json::Fields& f, Listing& listing) {
+  f.or_null("listed_at", listing.at);
+  f("windows", listing.windows, window_fields);
+  f.write_only("unconfirmed", listing.unconfirmed, window_fields);
+  f("holes", listing.holes, hole_fields);
+  f("lost_restore_points", listing.losses, loss_fields);
+  f("sets", listing.sets, listed_set_fields);
+  f("sets_total", listing.sets_total);
+  f.optional("cluster", listing.cluster);
+  f.optional("repository", listing.repository);
+  f.optional("listing_problem", listing.problem);
+  f.optional("next_verification", listing.next_verification);
+  f.optional("verified_for", listing.verified_for);
 }
 
 // Adds the parts of `rest` that none of the windows covers to `losses`.
@@ -80,63 +84,21 @@ void add_uncovered(Listing::Loss rest, const std::vector<Listing::Window>& windo
 }  // namespace
 
 json::Value to_value(const std::vector<Listing::Loss>& losses) {
-  json::Array items;
-  for (const Listing::Loss& loss : losses) {
-    items.push_back(restorable_window_value(loss.span));
-    items.back().set("number", json::Value::number(loss.number));
-  }
-  return json::Value::array(std::move(items));
+  return json::write(losses, loss_fields);
 }
 
 std::vector<Listing::Loss> losses_in(const json::Value& row) {
-  std::vector<Listing::Loss> losses;
-  for (const json::Value& loss : json::items_at(row, "lost_restore_points"))
-    losses.push_back({restorable_window_of(loss), json::number_at(loss, "number")});
-  return losses;
+  const json::Value* losses = row.find("lost_restore_points");
+  if (losses == nullptr) return {};
+  return json::read<std::vector<Listing::Loss>>(*losses, loss_fields);
 }
 
 json::Value to_value(const Listing& listing) {
-  using json::Value;
-  json::Array holes, sets;
-  for (const Listing::Hole& hole : listing.holes) {
-    holes.push_back(span_value(hole.from, hole.until));
-    holes.back().set("kind", Value::string(hole.is_lost ? "lost" : "not_kept"));
-  }
-  for (const Listing::Set& set : listing.sets) sets.push_back(listed_set_value(set));
-  Value row =
-      Value::object({{"listed_at", listing.at.empty() ? Value{} : Value::string(listing.at)},
-                     {"windows", restorable_windows_value(listing.windows)},
-                     {"unconfirmed", restorable_windows_value(listing.unconfirmed)},
-                     {"holes", Value::array(std::move(holes))},
-                     {"lost_restore_points", to_value(listing.losses)},
-                     {"sets", Value::array(std::move(sets))},
-                     {"sets_total", Value::number(listing.sets_total)}});
-  record::set_if_any(row, "cluster", listing.cluster);
-  record::set_if_any(row, "repository", listing.repository);
-  record::set_if_any(row, "listing_problem", listing.problem);
-  record::set_if_any(row, "next_verification", listing.next_verification);
-  record::set_if_any(row, "verified_for", listing.verified_for);
-  return row;
+  return json::write(listing, listing_fields);
 }
 
 Listing listing_of(const json::Value& row) {
-  Listing listing;
-  listing.cluster = text_of(row, "cluster");
-  listing.repository = text_of(row, "repository");
-  listing.at = text_of(row, "listed_at");
-  listing.problem = text_of(row, "listing_problem");
-  listing.sets_total = json::number_at(row, "sets_total");
-  listing.next_verification = text_of(row, "next_verification");
-  listing.verified_for = text_of(row, "verified_for");
-  listing.losses = losses_in(row);
-  for (const json::Value& window : json::items_at(row, "windows"))
-    listing.windows.push_back(restorable_window_of(window));
-  for (const json::Value& hole : json::items_at(row, "holes"))
-    listing.holes.push_back(
-        {text_of(hole, "from"), text_of(hole, "until"), text_of(hole, "kind") == "lost"});
-  for (const json::Value& set : json::items_at(row, "sets"))
-    listing.sets.push_back(listed_set_of(set));
-  return listing;
+  return json::read<Listing>(row, listing_fields);
 }
 
 Listing listing_in(const record::StateReader& view, const std::string& service,

@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/service_levels.hpp"
 #include "runtime/record/regions/pairing.hpp"
@@ -13,18 +14,24 @@ namespace mainstay::cluster::backups {
 
 using json::Value;
 
+namespace {
+
+void request_fields(json::Fields& f, Request& request) {
+  f("operation", request.operation);
+  f("what", request.what);
+  f("asked_by", request.asked_by);
+  f("at", request.at);
+  f.optional("new_repository", request.new_repository);
+}
+
+}  // namespace
+
 Value to_value(const Request& request) {
-  Value row = Value::object({{"operation", Value::string(request.operation)},
-                             {"what", Value::string(request.what)},
-                             {"asked_by", Value::string(request.asked_by)},
-                             {"at", Value::string(request.at)}});
-  if (request.new_repository) row.set("new_repository", Value::boolean(true));
-  return row;
+  return json::write(request, request_fields);
 }
 
 Request request_of(const Value& row) {
-  return {text_of(row, "operation"), text_of(row, "what"), text_of(row, "asked_by"),
-          text_of(row, "at"), json::flag_at(row, "new_repository")};
+  return json::read<Request>(row, request_fields);
 }
 
 bool is_bookkeeping(const record::Commit& commit) {

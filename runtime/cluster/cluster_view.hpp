@@ -106,11 +106,11 @@ struct ClusterView {
   // The components that keep this node's log from being discarded, each with the first entry that
   // it needs.
   std::vector<std::pair<std::string, std::uint64_t>> log_holds;
-  BootId boot;                      // Changes at each start. It is 0 before release 0.6.0.
+  BootId boot;                      // Changes at each start.
   std::uint64_t behind_leader = 0;  // Entries that the leader has committed and this node lacks.
   // The leader supplies the next four fields. `voters_taking_part` counts the voters that respond,
   // have caught up and are not draining. The two flags describe this node. `voters` is 0 if there
-  // is no leader, or if the leader's release is older than 0.6.0.
+  // is no leader.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
   bool takes_part = false;
@@ -118,12 +118,12 @@ struct ClusterView {
   ClockStatus clock;          // Not in the JSON. GET /v1/cluster/time shows it.
   std::string zone = {};      // This field and the next three describe this node.
   std::uint32_t priority = limits::node_priority_default;
-  std::uint64_t election_min_ms = 0;  // 0 before release 0.6.0.
+  std::uint64_t election_min_ms = 0;
   // How much longer a zone drill (a test of losing a zone) isolates this node.
   std::uint64_t isolated_ms = 0;
 };
 
-json::Value to_json(ClusterView view);
+json::Value to_json(const ClusterView& view);
 // Parses the response of a node of any release, and ignores unknown JSON fields. Fails with
 // `internal` if the document is not a cluster status.
 Result<ClusterView> view_of(const json::Value& answer);

@@ -5,8 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/json_members.hpp"
-#include "runtime/base/time_text.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -36,30 +35,32 @@ std::string key_of(const Letter& letter, const char* part = "") {
   return letter.service + part + "/" + order_of(letter.id());
 }
 
-Letter letter_of(const Value& row, record::Version version) {
-  Letter letter;
-  letter.service = text_of(row, "service");
-  letter.node = number_at(row, "node");
-  letter.change.collection = text_of(row, "collection");
-  letter.change.key = text_of(row, "key");
-  letter.change.version = number_at(row, "version");
-  letter.change.removed = flag_at(row, "removed");
-  letter.change.revision = number_at(row, "revision");
-  letter.change.position = number_at(row, "position");
-  letter.change.time = time_of(text_of(row, "changed_at")).value_or(WallTime{});
-  letter.error = text_of(row, "error");
-  letter.attempts = number_at(row, "attempts");
-  letter.failed_at = time_of(text_of(row, "failed_at")).value_or(WallTime{});
-  letter.is_retrying = text_of(row, "state") == "retrying";
-  letter.version = version;
-  return letter;
+void letter_fields(json::Fields& f, Letter& letter) {
+  f.write_only("id", letter.id());
+  f("service", letter.service);
+  std::string state = letter.is_retrying ? "retrying" : "parked";
+  f("state", state);
+  if (f.is_reading()) letter.is_retrying = state == "retrying";
+  f("collection", letter.change.collection);
+  f("key", letter.change.key);
+  f("version", letter.change.version);
+  f("removed", letter.change.removed);
+  f("revision", letter.change.revision);
+  f("position", letter.change.position);
+  f("changed_at", letter.change.time);
+  f("failed_at", letter.failed_at);
+  f("attempts", letter.attempts);
+  f("error", letter.error);
+  f.optional("node", letter.node);
 }
 
 std::optional<Letter> letter_in(const record::Record& stored) {
   if (stored.tombstone) return std::nullopt;
   const auto row = json::parse(stored.value.view());
   if (!row) return std::nullopt;
-  return letter_of(*row, stored.version);
+  Letter letter = json::read<Letter>(*row, letter_fields);
+  letter.version = stored.version;
+  return letter;
 }
 
 record::Condition unchanged(const Letter& letter) {
@@ -76,22 +77,7 @@ std::string Letter::id() const {
 }
 
 Value to_value(const Letter& letter) {
-  const Change& change = letter.change;
-  Value row = Value::object({{"id", Value::string(letter.id())},
-                             {"service", Value::string(letter.service)},
-                             {"state", Value::string(letter.is_retrying ? "retrying" : "parked")},
-                             {"collection", Value::string(change.collection)},
-                             {"key", Value::string(change.key)},
-                             {"version", Value::number(change.version)},
-                             {"removed", Value::boolean(change.removed)},
-                             {"revision", Value::number(change.revision)},
-                             {"position", Value::number(change.position)},
-                             {"changed_at", Value::string(time_text(change.time))},
-                             {"failed_at", Value::string(time_text(letter.failed_at))},
-                             {"attempts", Value::number(letter.attempts)},
-                             {"error", Value::string(letter.error)}});
-  if (letter.node != 0) row.set("node", Value::number(letter.node));
-  return row;
+  return json::write(letter, letter_fields);
 }
 
 void scan(const record::StateReader& view, const std::string& service, const std::string& after,

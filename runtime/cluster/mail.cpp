@@ -20,7 +20,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_validate.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
@@ -90,6 +90,31 @@ std::string caller_in(const json::Value& row) {
                                  text_of(*given, "note"), text_of(*given, "via")})
               .view()};
   return {};
+}
+
+// The body is stored as a string, because it may be nested too deeply to be embedded as a JSON
+// value. row_of() reads the caller and the error.
+void mail_fields(json::Fields& f, Row& row) {
+  f.optional("queue", row.queue);
+  f.optional("method", row.method);
+  f.when(!row.body.empty() && row.body != "null", "body", row.body);
+  f.optional("sender", row.sender);
+  f.optional("hash", row.hash);
+  f.optional("reply_to", row.reply_to);
+  f.optional("former_queue", row.former_queue);
+  f.optional("crashed_code", row.crashed_code);
+  if (const auto author = record::decode_author(row.caller))
+    f.write_only("caller", caller_value(*author));
+  f.optional("failed_at", row.failed_millis);
+  f.optional("sent", row.sent_millis);
+  f.optional("initial", row.is_initial);
+  f.optional("failed", row.has_failed);
+  f.optional("overtaken", row.is_overtaken);
+  f.optional("superseded", row.is_superseded);
+  f.optional("attempts", row.attempts);
+  if (!row.error) return;
+  f.write_only("code", to_string(row.error->code));
+  f.optional("error", row.error->message);
 }
 
 }  // namespace
@@ -255,54 +280,15 @@ void rename(Answer& answer) {
       message_name(address.key, fmt::format("{}-{:x}", address.id, xxh3_128(answer.row.queue)[0]));
 }
 
-// Returns the JSON text of the row's record. The body is stored as a string, because it may be
-// nested too deeply to be embedded as a JSON value.
 std::string to_text(const Row& row) {
-  json::Value value = json::Value::object();
-  value.members().reserve(8);
-  record::set_if_any(value, "queue", row.queue);
-  record::set_if_any(value, "method", row.method);
-  if (row.body != "null") record::set_if_any(value, "body", row.body);
-  record::set_if_any(value, "sender", row.sender);
-  record::set_if_any(value, "hash", row.hash);
-  record::set_if_any(value, "reply_to", row.reply_to);
-  record::set_if_any(value, "former_queue", row.former_queue);
-  record::set_if_any(value, "crashed_code", row.crashed_code);
-  if (const auto author = record::decode_author(row.caller))
-    value.set("caller", caller_value(*author));
-  if (row.failed_millis != 0) value.set("failed_at", json::Value::number(row.failed_millis));
-  if (row.sent_millis != 0) value.set("sent", json::Value::number(row.sent_millis));
-  if (row.is_initial) value.set("initial", json::Value::boolean(true));
-  if (row.has_failed) value.set("failed", json::Value::boolean(true));
-  if (row.is_overtaken) value.set("overtaken", json::Value::boolean(true));
-  if (row.is_superseded) value.set("superseded", json::Value::boolean(true));
-  if (row.attempts != 0) value.set("attempts", json::Value::number(row.attempts));
-  if (row.error) {
-    record::set_if_any(value, "code", std::string{to_string(row.error->code)});
-    record::set_if_any(value, "error", row.error->message);
-  }
-  return json::to_text(value);
+  return json::to_text(json::write(row, mail_fields));
 }
 
 Row row_of(std::string name, std::string_view text) {
   const json::Value value = json::parse(text).value_or(json::Value{});
-  Row row{.name = std::move(name),
-          .queue = text_of(value, "queue"),
-          .method = text_of(value, "method"),
-          .body = text_of(value, "body"),
-          .sender = text_of(value, "sender"),
-          .sent_millis = number_at(value, "sent"),
-          .is_initial = flag_at(value, "initial"),
-          .hash = text_of(value, "hash"),
-          .has_failed = flag_at(value, "failed"),
-          .attempts = number_at(value, "attempts"),
-          .caller = caller_in(value),
-          .reply_to = text_of(value, "reply_to"),
-          .former_queue = text_of(value, "former_queue"),
-          .failed_millis = number_at(value, "failed_at"),
-          .crashed_code = text_of(value, "crashed_code"),
-          .is_overtaken = flag_at(value, "overtaken"),
-          .is_superseded = flag_at(value, "superseded")};
+  Row row = json::read<Row>(value, mail_fields);
+  row.name = std::move(name);
+  row.caller = caller_in(value);
   if (row.body.empty()) row.body = "null";
   if (const std::string code = text_of(value, "code"); !code.empty())
     row.error = Error{errc_of(code).value_or(Errc::conflict), text_of(value, "error")};
@@ -340,26 +326,6 @@ std::vector<std::string> stored_kinds(const record::StateReader& view) {
     return true;
   });
   return kinds;
-}
-
-Result<void> check_mail_allows(const record::StateReader& view, std::uint32_t cluster_version) {
-  Result<void> allowed;
-  if (cluster_version >= answers_version) return allowed;
-  for (const std::string& kind : stored_kinds(view))
-    for (const Lane lane : {Lane::message, Lane::dead})
-      scan(view, kind, queue_prefix(lane), [&](std::string_view, std::string_view name) {
-        const auto row = find(view, kind, std::string{name});
-        if (row && !row->reply_to.empty())
-          allowed = fail(
-              Errc::conflict,
-              fmt::format(
-                  "the actor {0} waits for an answer from {1}/{2}, which cluster version {3} "
-                  "cannot send. Let the message run, or run `mainstay service discard {1} {4}`",
-                  row->sender, kind, address_of(name).key, cluster_version,
-                  lane == Lane::dead ? letter_id(*row) : std::string{address_of(name).id}));
-        return allowed.has_value();
-      });
-  return allowed;
 }
 
 std::size_t count_dead(const record::StateReader& view, std::string_view kind) {

@@ -37,8 +37,6 @@ inline constexpr const char* declaration =
 inline constexpr std::uint32_t slots = 60;
 inline constexpr std::size_t key_bytes_max = 200;
 inline constexpr std::size_t body_bytes_max = 64 * 1024;
-// The first cluster version in which a message can request an answer (see Row::reply_to).
-inline constexpr std::uint32_t answers_version = 5;
 
 // The type of a row. Its value is the first character of Row::queue.
 enum class Lane : char { message = 'm', timer = 't', receipt = 'r', dead = 'd' };
@@ -158,9 +156,6 @@ void scan(const record::StateReader& view, std::string_view kind, const std::str
           const std::function<bool(std::string_view queue, std::string_view name)>& visit);
 // Returns the actor kinds that have a mail collection.
 std::vector<std::string> stored_kinds(const record::StateReader& view);
-// Fails with `conflict` if a stored message requests an answer and `cluster_version` does not
-// support answers. An earlier release would handle that message without answering it.
-Result<void> check_mail_allows(const record::StateReader& view, std::uint32_t cluster_version);
 
 // --- Dead letters, for operators ---
 

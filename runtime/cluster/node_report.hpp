@@ -43,7 +43,6 @@ Result<NodeReport> decode_node_report(std::string_view json);
 // The reports that this node has received from one node.
 struct Heard {
   bool linked = false;
-  bool sends_reports = true;  // False for a release before 0.6.0.
   std::string release;
   // Null if no report has arrived since that node last started.
   std::shared_ptr<const NodeReport> latest;

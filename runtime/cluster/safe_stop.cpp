@@ -14,14 +14,7 @@ const MemberView* member_in(const ClusterView& view, NodeId node) {
   return at == view.members.end() ? nullptr : &*at;
 }
 
-StopSafety unknown_quorum(const ClusterView& view, NodeId node) {
-  const MemberView* leader = member_in(view, view.leader);
-  if (leader != nullptr && leader->release.starts_with("0.5."))
-    return {StopSafetyReason::old_leader,
-            fmt::format("cannot tell whether node {0} can be stopped, because the leader runs "
-                        "release {1}. With that release, the check needs an API token. Run "
-                        "`mainstay can-stop {0}` with a token (--token-file)",
-                        node.value, leader->release)};
+StopSafety unknown_quorum(NodeId node) {
   return {StopSafetyReason::no_leader,
           fmt::format("cannot tell whether node {} can be stopped, because no leader has reported "
                       "the state of the voters. Run `mainstay doctor`",
@@ -31,8 +24,8 @@ StopSafety unknown_quorum(const ClusterView& view, NodeId node) {
 }  // namespace
 
 std::string_view to_string(StopSafetyReason reason) {
-  constexpr std::array<std::string_view, 6> names{"quorum_remains", "not_a_voter", "quorum_at_risk",
-                                                  "too_few_voters", "no_leader",   "old_leader"};
+  constexpr std::array<std::string_view, 5> names{"quorum_remains", "not_a_voter", "quorum_at_risk",
+                                                  "too_few_voters", "no_leader"};
   return names.at(static_cast<std::size_t>(reason));
 }
 
@@ -76,7 +69,7 @@ StopSafety can_stop_non_voter_safely(NodeId node) {
 StopSafety can_stop_safely(const ClusterView& view, NodeId node) {
   const bool leads = view.leader == view.self;
   // `voters` is 0 if no leader has reported the state of the voters.
-  if (view.voters == 0 || (!leads && node != view.self)) return unknown_quorum(view, node);
+  if (view.voters == 0 || (!leads && node != view.self)) return unknown_quorum(node);
   const MemberView* member = member_in(view, node);
   const bool takes_part =
       node == view.self ? view.takes_part : member != nullptr && member->takes_part;

@@ -17,7 +17,6 @@ enum class StopSafetyReason : std::uint8_t {
   quorum_at_risk,
   too_few_voters,  // Waiting does not change this result.
   no_leader,
-  old_leader,  // A leader older than release 0.6.0 does not report which voters take part.
 };
 std::string_view to_string(StopSafetyReason reason);
 

@@ -58,8 +58,7 @@ Result<service_host::Definition> service_definition_of(const sys::Path& path, js
         Errc::invalid_argument,
         is_in_actors
             ? "this directory is only for durable actors. Move the file to its parent directory"
-            : "move this file to the subdirectory 'actors'. Here, it would block a rollback to "
-              "release 0.6");
+            : "move this file to the subdirectory 'actors', where durable actors are defined");
   definition.directory = std::filesystem::absolute(path.parent_path()).string();
   return definition;
 }

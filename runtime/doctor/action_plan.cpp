@@ -109,10 +109,8 @@ class Planner {
       return {};
     }
     if (own == nullptr) warn_state_unknown();
-    const bool another_is_ready =
-        std::ranges::any_of(evidence_.nodes, [this](const NodeSeen& node) {
-          return node.id != node_ && (node.ready || node.runs_old_release);
-        });
+    const bool another_is_ready = std::ranges::any_of(
+        evidence_.nodes, [this](const NodeSeen& node) { return node.id != node_ && node.ready; });
     if (another_is_ready && node_ == view_.leader) note_leadership_moves();
     if (another_is_ready)
       note("work-moves", node_,
@@ -134,11 +132,6 @@ class Planner {
 
   Result<void> plan_end_drain() {
     TRY(check_is_member());
-    const NodeSeen* node = find_node(evidence_, node_);
-    if (node != nullptr && node->runs_old_release)
-      return fail(Errc::conflict, "only " + node_name(node_) +
-                                      " can end its own drain, because it runs a release before "
-                                      "0.6.0. Send the request to the address of that node");
     if (view_of(node_) == nullptr)
       warn_state_unknown();
     else if (!view_of(node_)->draining)

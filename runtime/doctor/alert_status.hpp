@@ -19,7 +19,7 @@ struct ChannelStatus {
   std::uint64_t failed_ms = 0;
   bool sending = false;
   // A hash that identifies the channel's receiver (its URL), so that the nodes can compare
-  // receivers. It is empty in release 0.7.0. It is also empty for a heartbeat channel, whose URL
+  // receivers. It is empty for a heartbeat channel, whose URL
   // may differ between nodes.
   std::string receiver = {};
 };
@@ -48,7 +48,7 @@ struct AlertStatus {
 };
 
 std::string encode(const AlertStatus& status);
-// Returns nullopt if the node reported no status, as releases before 0.7.0 do.
+// Returns nullopt if the node reported no status.
 std::optional<AlertStatus> decode_alert_status(std::string_view text);
 
 }  // namespace mainstay::doctor

@@ -13,10 +13,11 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/doctor/findings.hpp"
+#include "runtime/doctor/wording.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/placement/shards.hpp"
 
@@ -51,15 +52,143 @@ constexpr std::string_view judged_metrics[] = {
     "mainstay_writes_unknown_total",
 };
 
-// Returns the time in Unix seconds, or 0 if the field is missing.
-std::int64_t time_at(const json::Value& object, std::string_view name) {
-  const WallTime time = time_of(text_of(object, name)).value_or(WallTime{});
-  return std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
+constexpr json::Form<std::int64_t> as_unix_seconds{
+    [](const std::int64_t& seconds) { return time_value(seconds); },
+    [](const json::Value& value, std::int64_t& seconds) {
+      const WallTime time = json::read<WallTime>(value);
+      seconds = std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
+      return true;
+    }};
+
+// The following field lists read the items of the API's lists. Nothing is written with them.
+
+void reconciliation_seen_fields(json::Fields& f, ReconciliationSeen& seen) {
+  seen.passed = false;  // A missing result is no success.
+  f("name", seen.name);
+  f("passed", seen.passed);
+  f("open", seen.open);
+  f("last_run", seen.last_run, as_unix_seconds);
+  f("every_ms", seen.every_ms);
+  f("detail", seen.detail);
+}
+
+void drill_seen_fields(json::Fields& f, DrillSeen& seen) {
+  f("service", seen.name);
+  f("state", seen.state);
+  f("repository", seen.repository);
+  f("next", seen.next, as_unix_seconds);
+  f.object("last", [&seen](json::Fields& last) {
+    last("at", seen.last, as_unix_seconds);
+    last("passed", seen.passed);
+    last("problem", seen.problem);
+  });
+}
+
+void service_seen_fields(json::Fields& f, ServiceSeen& seen) {
+  f("service", seen.name);
+  f("quarantine", seen.quarantine);
+  f("stuck", seen.stuck);
+  f("last_rejection", seen.last_rejection);
+  f("lag_seconds", seen.lag_seconds);
+  f("dead_letters", seen.dead_letters);
+}
+
+void adapter_seen_fields(json::Fields& f, AdapterSeen& seen) {
+  f("adapter", seen.name);
+  f("node", seen.node);
+  f("paused", seen.paused);
+  f("quarantine", seen.quarantine);
+  f("detail", seen.detail);
+  f("missing", seen.missing, [](json::Fields& one, std::string& setting, std::uint64_t& waiting) {
+    one("setting", setting);
+    one("waiting", waiting);
+  });
+}
+
+// These fields of an adapter change without any operator action.
+void adapter_progress_fields(json::Fields& f, AdapterSeen& seen) {
+  f.object("doubt", [&seen](json::Fields& verification) {
+    verification("since", seen.verifying_since, as_unix_seconds);
+    verification("waits_for", seen.verification_waits_for);
+    verification("needs_operator", seen.verification_needs_operator);
+  });
+  // The candidates are the nodes that could run the adapter. Their `content_hash` ignores secrets
+  // and site addresses.
+  f("candidates", seen.hash_of, [](json::Fields& one, std::uint64_t& node, std::string& hash) {
+    one("node", node);
+    one("content_hash", hash);
+  });
+  f("mistakes", seen.mistake_at, [](json::Fields& one, std::uint64_t& node, std::string& mistake) {
+    one("node", node);
+    one("mistake", mistake);
+  });
+  f.object("out", [&seen](json::Fields& out) {
+    out("pending", seen.pending);
+    out("oldest_pending", seen.oldest_pending, as_unix_seconds);
+  });
+}
+
+CollectionSeen collection_of(const json::Value& collection) {
+  CollectionSeen seen{text_of(collection, "name"), {}};
+  for (const json::Value& index : items_at(collection, "indexes"))
+    if (!flag_at(index, "ready")) seen.unready_indexes.push_back(text_of(index, "name"));
+  return seen;
+}
+
+AdapterSeen adapter_of(const json::Value& adapter) {
+  AdapterSeen seen = json::read<AdapterSeen>(adapter, adapter_seen_fields);
+  seen.rests_since_restore = text_of(adapter, "paused_by") == "restore";
+  seen.is_renamed = text_of(adapter, "paused_by") == "rename";
+  for (const char* side : {"in", "out"})
+    if (const json::Value* counts = adapter.find(side)) seen.parked += number_at(*counts, "parked");
+  if (const json::Value* notices = adapter.find("notices")) {
+    seen.notices = number_at(*notices, "count");
+    seen.has_more_notices = !flag_at(*notices, "complete");
+    for (const json::Value& notice : items_at(*notices, "first"))
+      seen.first_notices.emplace_back(text_of(notice, "document"), text_of(notice, "detail"));
+  }
+  // The state is "unknown" if this node's data is stale. The remaining fields would then mislead,
+  // and are left unset.
+  if (text_of(adapter, "state") == "unknown") return seen;
+  json::read_into(adapter, seen, adapter_progress_fields);
+  seen.has_setup_problem = text_of(adapter, "state") == "misconfigured" && seen.mistake_at.empty();
+  for (const json::Value& path : items_at(adapter, "paths")) {
+    seen.paths.push_back({text_of(path, "path"), number_at(path, "age_ms"),
+                          number_at(path, "every_ms"), flag_at(path, "overdue"),
+                          text_of(path, "breaker") == "open", text_of(path, "trouble")});
+    if (const json::Value* oldest = json::find(path, "/files/names/0")) {
+      seen.paths.back().overdue_files = number_at(*path.find("files"), "overdue");
+      seen.paths.back().oldest_file = oldest->text();
+    }
+  }
+  return seen;
+}
+
+ServiceSeen service_of(const json::Value& service) {
+  ServiceSeen seen = json::read<ServiceSeen>(service, service_seen_fields);
+  // `content_at` holds the hash of the service's code and definition on each node, so that the
+  // doctor can compare the nodes. It stays empty in three cases:
+  //
+  //   - The item is one shard of an actor kind, and has the same files as the kind itself.
+  //   - The item is a backup service, whose definitions a separate check compares.
+  //   - The state is "unknown", which means that the responding node's data is stale.
+  if (placement::definition_name(seen.name) != seen.name ||
+      text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
+    return seen;
+  for (const json::Value& candidate : items_at(service, "candidates"))
+    seen.content_at[number_at(candidate, "node")] = placement::content_of(candidate);
+  return seen;
+}
+
+// Returns a function that reads one item with this field list.
+template <class Seen>
+auto reader_of(void (*list)(json::Fields&, Seen&)) {
+  return [list](const json::Value& item) { return json::read<Seen>(item, list); };
 }
 
 // Reads all pages of a list. A failure is added to `unseen`, because an unread list would otherwise
-// appear to have no faults. `not_found` is ignored, because a node of an earlier release may not
-// have the list.
+// appear to have no faults. `not_found` is ignored, because the collection or the adapter that the
+// list belongs to may not exist.
 template <class Parse>
 auto read_list(const Fetch& fetch, const std::string& path, std::string_view member, Parse parse,
                std::vector<Unseen>& unseen) {
@@ -136,7 +265,7 @@ void collect_adapters(const Fetch& fetch, Evidence& evidence) {
       add_stopped("adapter", row, evidence);
     adapter.reconciliations =
         read_list(fetch, "/v1/adapters/" + http::percent_encode(adapter.name) + "/reconciliations",
-                  "reconciliations", reconciliation_of, evidence.unseen);
+                  "reconciliations", reader_of(reconciliation_seen_fields), evidence.unseen);
     if (const std::string state = text_of(row, "state"); state == "standby" || state == "unknown") {
       adapter.oldest_pending = 0;
       for (ReconciliationSeen& seen : adapter.reconciliations) seen.every_ms = 0;
@@ -149,8 +278,10 @@ void collect_adapters(const Fetch& fetch, Evidence& evidence) {
 
 void collect_backups(const Fetch& fetch, Evidence& evidence) {
   const std::size_t failures = evidence.unseen.size();
-  evidence.backups = read_list(fetch, "/v1/backups", "backups", backup_of, evidence.unseen);
-  evidence.drills = read_list(fetch, "/v1/drills", "drills", drill_of, evidence.unseen);
+  evidence.backups =
+      read_list(fetch, "/v1/backups", "backups", cluster::backups::saved_state_of, evidence.unseen);
+  evidence.drills =
+      read_list(fetch, "/v1/drills", "drills", reader_of(drill_seen_fields), evidence.unseen);
   // Stop if the list of backup services or drills could not be read completely. The doctor compares
   // these lists with the services that have ever run, so an existing service would appear to have
   // been removed.
@@ -217,15 +348,6 @@ std::span<const std::string_view> metrics_for_conditions() {
   return judged_metrics;
 }
 
-Metrics samples_for_conditions(const std::string& text) {
-  Metrics samples = parse_metrics(text);
-  std::erase_if(samples, [](const auto& one) {
-    const std::string_view name = one.first;
-    return std::ranges::count(judged_metrics, name.substr(0, name.find('{'))) == 0;
-  });
-  return samples;
-}
-
 Metrics parse_metrics(const std::string& text) {
   Metrics metrics;
   std::istringstream lines{text};
@@ -235,114 +357,6 @@ Metrics parse_metrics(const std::string& text) {
     metrics[line.substr(0, space)] = std::strtod(line.c_str() + space, nullptr);
   }
   return metrics;
-}
-
-CollectionSeen collection_of(const json::Value& collection) {
-  CollectionSeen seen{text_of(collection, "name"), {}};
-  for (const json::Value& index : items_at(collection, "indexes"))
-    if (!flag_at(index, "ready")) seen.unready_indexes.push_back(text_of(index, "name"));
-  return seen;
-}
-
-AdapterSeen adapter_of(const json::Value& adapter) {
-  AdapterSeen seen;
-  seen.name = text_of(adapter, "adapter");
-  seen.node = number_at(adapter, "node");
-  seen.paused = flag_at(adapter, "paused");
-  seen.rests_since_restore = text_of(adapter, "paused_by") == "restore";
-  seen.quarantine = text_of(adapter, "quarantine");
-  for (const char* side : {"in", "out"})
-    if (const json::Value* counts = adapter.find(side)) seen.parked += number_at(*counts, "parked");
-  for (const json::Value& one : items_at(adapter, "missing"))
-    seen.missing[text_of(one, "setting")] = number_at(one, "waiting");
-  seen.is_renamed = text_of(adapter, "paused_by") == "rename";
-  seen.detail = text_of(adapter, "detail");
-  if (const json::Value* notices = adapter.find("notices")) {
-    seen.notices = number_at(*notices, "count");
-    seen.has_more_notices = !flag_at(*notices, "complete");
-    for (const json::Value& notice : items_at(*notices, "first"))
-      seen.first_notices.emplace_back(text_of(notice, "document"), text_of(notice, "detail"));
-  }
-  // The state is "unknown" if this node's data is stale. The remaining fields change without any
-  // operator action, so their stale values would mislead and are left unset.
-  if (text_of(adapter, "state") == "unknown") return seen;
-  if (const json::Value* verification = adapter.find("doubt")) {
-    seen.verifying_since = time_at(*verification, "since");
-    seen.verification_waits_for = text_of(*verification, "waits_for");
-    seen.verification_needs_operator = flag_at(*verification, "needs_operator");
-  }
-  // The candidates are the nodes that could run the adapter. Their `content_hash` ignores secrets
-  // and site addresses. A node of release 0.7 reports only `hash`, which covers the complete files,
-  // so `hash` is then used for all nodes.
-  const json::Array& candidates = items_at(adapter, "candidates");
-  const auto has_content = [](const json::Value& one) { return one.find("content_hash"); };
-  const char* hash = std::ranges::all_of(candidates, has_content) ? "content_hash" : "hash";
-  for (const json::Value& candidate : candidates)
-    seen.hash_of[number_at(candidate, "node")] = text_of(candidate, hash);
-  for (const json::Value& mistake : items_at(adapter, "mistakes"))
-    seen.mistake_at[number_at(mistake, "node")] = text_of(mistake, "mistake");
-  seen.has_setup_problem = text_of(adapter, "state") == "misconfigured" && seen.mistake_at.empty();
-  if (const json::Value* out = adapter.find("out")) {
-    seen.pending = number_at(*out, "pending");
-    seen.oldest_pending = time_at(*out, "oldest_pending");
-  }
-  for (const json::Value& path : items_at(adapter, "paths")) {
-    seen.paths.push_back({text_of(path, "path"), number_at(path, "age_ms"),
-                          number_at(path, "every_ms"), flag_at(path, "overdue"),
-                          text_of(path, "breaker") == "open", text_of(path, "trouble")});
-    if (const json::Value* oldest = json::find(path, "/files/names/0")) {
-      seen.paths.back().overdue_files = number_at(*path.find("files"), "overdue");
-      seen.paths.back().oldest_file = oldest->text();
-    }
-  }
-  return seen;
-}
-
-ServiceSeen service_of(const json::Value& service) {
-  ServiceSeen seen{text_of(service, "service"),       text_of(service, "quarantine"),
-                   text_of(service, "stuck"),         text_of(service, "last_rejection"),
-                   number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
-  // `content_at` holds the hash of the service's code and definition on each node, so that the
-  // doctor can compare the nodes. It stays empty in three cases:
-  //
-  //   - The item is one shard of an actor kind, and has the same files as the kind itself.
-  //   - The item is a backup service, whose definitions a separate check compares.
-  //   - The state is "unknown", which means that the responding node's data is stale.
-  if (placement::definition_name(seen.name) != seen.name ||
-      text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
-    return seen;
-  for (const json::Value& candidate : items_at(service, "candidates"))
-    seen.content_at[number_at(candidate, "node")] = placement::content_of(candidate);
-  return seen;
-}
-
-ReconciliationSeen reconciliation_of(const json::Value& reconciliation) {
-  ReconciliationSeen seen;
-  seen.name = text_of(reconciliation, "name");
-  seen.passed = flag_at(reconciliation, "passed");
-  seen.open = number_at(reconciliation, "open");
-  seen.last_run = time_at(reconciliation, "last_run");
-  seen.every_ms = number_at(reconciliation, "every_ms");
-  seen.detail = text_of(reconciliation, "detail");
-  return seen;
-}
-
-BackupSeen backup_of(const json::Value& backup) {
-  return cluster::backups::saved_state_of(backup);
-}
-
-DrillSeen drill_of(const json::Value& drill) {
-  DrillSeen seen;
-  seen.name = text_of(drill, "service");
-  seen.state = text_of(drill, "state");
-  seen.repository = text_of(drill, "repository");
-  seen.next = time_at(drill, "next");
-  if (const json::Value* last = drill.find("last")) {
-    seen.last = time_at(*last, "at");
-    seen.passed = flag_at(*last, "passed");
-    seen.problem = text_of(*last, "problem");
-  }
-  return seen;
 }
 
 }  // namespace mainstay::doctor

@@ -26,23 +26,9 @@ Result<void> collect_upgrade(const Fetch& fetch, Evidence& evidence);
 
 // Returns the names of the metrics that the doctor's checks ("conditions") read.
 std::span<const std::string_view> metrics_for_conditions();
-// Extracts the samples of these metrics from a text in the Prometheus format.
-Metrics samples_for_conditions(const std::string& text);
 
 // Parses lines such as `name{label="x"} 1.5`. Each key is the name together with its unparsed
 // labels.
 Metrics parse_metrics(const std::string& text);
-
-// Parses one item of GET /v1/collections.
-CollectionSeen collection_of(const json::Value& collection);
-// These functions parse one item of GET /v1/adapters, of GET /v1/services, and of an adapter's
-// reconciliations.
-AdapterSeen adapter_of(const json::Value& adapter);
-ServiceSeen service_of(const json::Value& service);
-ReconciliationSeen reconciliation_of(const json::Value& reconciliation);
-// Parses one item of GET /v1/backups.
-BackupSeen backup_of(const json::Value& backup);
-// Parses one item of GET /v1/drills.
-DrillSeen drill_of(const json::Value& drill);
 
 }  // namespace mainstay::doctor

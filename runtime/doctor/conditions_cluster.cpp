@@ -88,9 +88,8 @@ bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const NodeSeen* node = find_node(evidence, member.id);
   if (node != nullptr && node->view && votes_while_draining(*node->view, node->checks))
     return false;
-  // `voters` is 0 if the leader's release is older than 0.6.0, which does not report `takes_part`.
   const auto leaves_out = [&member](const ClusterView& view) {
-    return view.role == "leader" && view.voters != 0 &&
+    return view.role == "leader" &&
            std::ranges::none_of(view.members, [&member](const MemberView& other) {
              return other.id == member.id && other.takes_part;
            });
@@ -369,12 +368,12 @@ void not_a_member(const Evidence& evidence, Found& found) {
 }
 
 // Reports nodes that did not respond. It skips nodes that are known to be running: a `barred` node
-// failed only because of the token or its certificate, and an old release sends no reports.
+// failed only because of the token or its certificate.
 void unreachable_node(const Evidence& evidence, Found& found) {
   const ClusterView* newest = newest_view(evidence);
   if (newest == nullptr) return;  // The condition nobody-answers reports this case.
   for (const NodeSeen& node : evidence.nodes) {
-    if (node.view || node.barred != Barred::no || node.runs_old_release) continue;
+    if (node.view || node.barred != Barred::no) continue;
     const auto member =
         std::find_if(newest->members.begin(), newest->members.end(),
                      [&](const MemberView& other) { return node.id && other.id == node.id; });

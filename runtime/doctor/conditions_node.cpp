@@ -405,7 +405,7 @@ void rejected_peer_connections(const Evidence& evidence, Found& found) {
   // not respond, such rejections are ignored here, because the condition unreachable-node reports
   // that member.
   const bool member_is_silent = std::ranges::any_of(evidence.nodes, [](const NodeSeen& node) {
-    return node.id && !node.view && node.barred == Barred::no && !node.runs_old_release;
+    return node.id && !node.view && node.barred == Barred::no;
   });
   for (const NodeSeen& node : evidence.nodes)
     for (const auto& [reason, cause] : link_refusals) {

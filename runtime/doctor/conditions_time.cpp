@@ -13,13 +13,14 @@
 #include "runtime/doctor/findings.hpp"
 #include "runtime/doctor/wording.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::doctor {
 
 namespace {
 
 constexpr const char* fix_clocks = "timedatectl set-ntp true   # on every node";
+constexpr const char* reset_time_command =
+    "mainstay time reset   # when the clocks of all nodes are right";
 
 // Reads a metric that is in seconds, and returns it in milliseconds.
 Millis clock_sample(const NodeSeen& node, std::string_view metric) {
@@ -27,26 +28,13 @@ Millis clock_sample(const NodeSeen& node, std::string_view metric) {
 }
 
 // Returns the leader, because it assigns the timestamps of writes. Returns null if there is no
-// leader, or if it reports no cluster time, as in release 0.5.
+// leader, or if its metrics are unavailable.
 const NodeSeen* time_keeper(const Evidence& evidence) {
   const ClusterView* leader = leader_view(evidence);
   const NodeSeen* node = leader == nullptr ? nullptr : find_node(evidence, leader->self);
   if (node == nullptr || clock_sample(*node, "mainstay_cluster_time_seconds") == Millis{0})
     return nullptr;
   return node;
-}
-
-// Returns true if the cluster version is high enough to allow the cluster time to be set back.
-bool can_reset_time(const NodeSeen& node) {
-  return node.view && node.view->cluster_version >= record::majority_time_version;
-}
-
-std::string reset_command(const Evidence& evidence, const NodeSeen& node) {
-  if (!can_reset_time(node) && evidence.upgrade && evidence.upgrade->is_open())
-    return "the time cannot be reset during an upgrade. Run `mainstay upgrade finalize` first, and "
-           "then `mainstay time reset` when the clocks of all nodes are right";
-  return fmt::format("mainstay time reset{}   # when the clocks of all nodes are right",
-                     can_reset_time(node) ? "" : " --raise-version");
 }
 
 void stored_time_ahead(const Evidence& evidence, Found& found) {
@@ -58,7 +46,7 @@ void stored_time_ahead(const Evidence& evidence, Found& found) {
             fmt::format("the timestamp of the last write is {} ahead of the nodes' clocks. Either "
                         "the clocks were ahead earlier, or they are behind now",
                         clock_span_text(ahead)),
-            reset_command(evidence, *node), {{"ahead_ms", ahead.count()}});
+            reset_time_command, {{"ahead_ms", ahead.count()}});
 }
 
 // Reports that the clocks of most nodes have jumped at once. Any node's record of the jump is
@@ -70,10 +58,9 @@ void clocks_jumped(const Evidence& evidence, Found& found) {
     return found.add(
         "cluster",
         fmt::format("node {} saw the clocks of most nodes jump {} by {}. The cluster "
-                    "time {} the jump, and no data expires early",
-                    node.id.value, jump > Millis{0} ? "forward" : "back", clock_span_text(jump),
-                    can_reset_time(node) ? "has followed" : "does not follow"),
-        reset_command(evidence, node), {{"node", node.id}, {"jump_ms", jump.count()}});
+                    "time has followed the jump, and no data expires early",
+                    node.id.value, jump > Millis{0} ? "forward" : "back", clock_span_text(jump)),
+        reset_time_command, {{"node", node.id}, {"jump_ms", jump.count()}});
   }
 }
 

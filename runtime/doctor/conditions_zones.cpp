@@ -56,8 +56,7 @@ void zone_label_missing(const Evidence& evidence, Found& found) {
   if (layout.zones.empty()) return;
   for (const NodeId node : layout.unlabelled)
     found.add(node_name(node), "other nodes have a zone, but this node has none",
-              "set node.zone in the node's configuration file, which needs release 0.6.0 or later. "
-              "Then, " +
+              "set node.zone in the node's configuration file. Then, " +
                   if_node_can_stop(node, "restart the node"),
               {{"node", node}});
 }

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/doctor/runbooks.hpp"
@@ -51,8 +52,7 @@ std::string summary_of(const Diagnosis& diagnosis) {
 
 // Counts the voters and the ready voters. A voter is ready if the leader reports that it responds
 // and has caught up (`takes_part`), and if the voter's own last report agrees. The leader's report
-// alone can be a second old, so it may still list a node that has just failed. A voter whose
-// release sends no reports is judged by the leader's report alone.
+// alone can be a second old, so it may still list a node that has just failed.
 FaultTolerance fault_tolerance_of(const Survey& survey) {
   const ClusterView* leader = survey.leader();
   FaultTolerance tolerance;
@@ -61,8 +61,7 @@ FaultTolerance fault_tolerance_of(const Survey& survey) {
     if (!node.is_member || !node.member.voter) continue;
     ++tolerance.voters;
     const MemberView* member = leader == nullptr ? nullptr : member_of(*leader, node.member.id);
-    const bool seems_well =
-        node.state() == cluster::NodeState::ready || node.unknown == UnknownReason::old_release;
+    const bool seems_well = node.state() == cluster::NodeState::ready;
     if (member != nullptr && member->takes_part && seems_well) ++ready;
   }
   if (leader != nullptr) tolerance.voters_ready = ready;
@@ -99,24 +98,18 @@ json::Value tolerance_json(const FaultTolerance& tolerance) {
                         {"failures_tolerated", spare}});
 }
 
-json::Value problem_json(const Problem& problem) {
-  return to_json(Params{{"code", problem.code},
-                        {"severity", to_string(problem.severity)},
-                        {"subject", problem.subject},
-                        {"params", problem.params},
-                        {"meaning", problem.meaning},
-                        {"evidence", problem.evidence},
-                        {"risk", problem.risk},
-                        {"fix", problem.fix},
-                        {"runbook", problem.runbook}});
-}
-
-// An unknown severity from a later release is treated as a warning, so that it is not mistaken for
-// a note.
-Severity severity_named(std::string_view name) {
-  for (const Severity severity : {Severity::critical, Severity::note})
-    if (to_string(severity) == name) return severity;
-  return Severity::warning;
+// An unknown severity from a later release keeps the default, `warning`, so that it is not mistaken
+// for a note.
+void problem_fields(json::Fields& f, Problem& problem) {
+  f("code", problem.code);
+  f("severity", problem.severity, json::Named{severity_names});
+  f("subject", problem.subject);
+  f("params", problem.params);
+  f("meaning", problem.meaning);
+  f("evidence", problem.evidence);
+  f("risk", problem.risk);
+  f("fix", problem.fix);
+  f("runbook", problem.runbook);
 }
 
 // Returns true if only a node can run the check with this name, and the command-line tool cannot.
@@ -199,8 +192,7 @@ Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {
 }
 
 json::Value to_json(const Diagnosis& diagnosis) {
-  json::Array findings, unchecked;
-  for (const Problem& problem : diagnosis.problems) findings.push_back(problem_json(problem));
+  json::Array unchecked;
   for (const Unchecked& gap : diagnosis.unchecked)
     unchecked.push_back(to_json(Params{
         {"what", gap.what}, {"reason", gap.reason}, {"node", gap.node}, {"detail", gap.detail}}));
@@ -214,7 +206,7 @@ json::Value to_json(const Diagnosis& diagnosis) {
                         {"serving", diagnosis.is_serving()},
                         {"counts", to_json(counts)},
                         {"fault_tolerance", tolerance_json(diagnosis.fault_tolerance)},
-                        {"findings", json::Value::array(std::move(findings))},
+                        {"findings", json::write(diagnosis.problems, problem_fields)},
                         {"unchecked", json::Value::array(std::move(unchecked))}});
 }
 
@@ -222,16 +214,7 @@ Result<std::vector<Problem>> problems_in(const json::Value& document) {
   const json::Value* findings = find(document, "findings", json::Type::array);
   if (findings == nullptr)
     return fail(Errc::internal, "the node's response contains no list of findings");
-  std::vector<Problem> problems;
-  for (const json::Value& item : findings->items()) {
-    const json::Value* params = find(item, "params", json::Type::object);
-    problems.push_back({text_of(item, "code"), severity_named(text_of(item, "severity")),
-                        text_of(item, "subject"),
-                        params == nullptr ? json::Value::object() : *params,
-                        text_of(item, "meaning"), text_of(item, "evidence"), text_of(item, "risk"),
-                        text_of(item, "fix"), text_of(item, "runbook")});
-  }
-  return problems;
+  return json::read<std::vector<Problem>>(*findings, problem_fields);
 }
 
 std::vector<Problem> merge_problems(std::vector<Problem> own, const Evidence& seen,

@@ -27,7 +27,7 @@ Problem problem_of(const Finding& finding);
 // A node or a piece of data that the doctor could not check.
 struct Unchecked {
   std::string what;
-  // Why it was not checked. For a node, this is "no_link", "silent", "old_release" or "no_metrics".
+  // Why it was not checked. For a node, this is "no_link", "silent" or "no_metrics".
   // For data, it is "forbidden", "failed" or "backup_pending".
   std::string reason;
   NodeId node;

@@ -73,7 +73,6 @@ bool is_up(const Evidence& evidence, const MemberView& member) {
   const NodeSeen* node = find_node(evidence, member.id);
   if (node != nullptr && node->view)
     return !member.incarnation || node->view->incarnation == member.incarnation;
-  if (node != nullptr && node->runs_old_release) return true;
   const ClusterView* leader = leader_view(evidence);
   const MemberView* linked = leader == nullptr ? nullptr : member_of(*leader, member.id);
   return linked != nullptr && linked->connected && !stands_still(evidence, *leader, *linked);

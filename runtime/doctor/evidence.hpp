@@ -45,9 +45,7 @@ struct NodeSeen {
   Metrics metrics;                         // Empty if the metrics were unavailable.
   std::optional<ClusterView> before = {};  // This field and the next hold the first sample.
   Metrics metrics_before = {};
-  // The next two fields are set only if a node collects the evidence, for a connected peer that has
-  // sent no view.
-  bool runs_old_release = false;  // The peer is up, but its release sends no reports.
+  // Set only if a node collects the evidence, for a connected peer that has sent no view.
   std::string release = {};
   // The node's encoded AlertStatus. Set only if a node collects the evidence.
   std::string alerts = {};

@@ -35,15 +35,7 @@ json::Value to_json(const Params& params) {
 }
 
 std::string_view to_string(Severity severity) {
-  switch (severity) {
-    case Severity::critical:
-      return "critical";
-    case Severity::warning:
-      return "warning";
-    case Severity::note:
-      return "note";
-  }
-  return "";
+  return severity_names.at(static_cast<std::size_t>(severity));
 }
 
 std::vector<const Condition*> catalogue(std::span<const Condition> host) {

@@ -2,6 +2,7 @@
 // and is defined as an entry in a table. docs/doctor.md is generated from these tables.
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <functional>
 #include <span>
@@ -19,6 +20,7 @@ enum class Severity : std::uint8_t {
   warning,   // Another failure, or the passing of time, would make it critical.
   note,      // The cluster works as configured, but the operator should know.
 };
+inline constexpr std::array<std::string_view, 3> severity_names{"critical", "warning", "note"};
 std::string_view to_string(Severity severity);
 
 // A named fact of a finding. With the condition's name and its parameters, a client can describe
@@ -95,9 +97,4 @@ struct Finding {
 std::vector<Finding> find_problems(const Evidence& evidence,
                                    const std::vector<const Condition*>& conditions);
 
-}  // namespace mainstay::doctor
-
-// Former names. Earlier releases published them, so they remain as aliases.
-namespace mainstay::doctor {
-inline constexpr auto& sight_conditions = visibility_conditions;
 }  // namespace mainstay::doctor

@@ -22,8 +22,6 @@ SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports&
   if (!heard.release.empty()) node.member.release = heard.release;
   if (!heard.linked)
     node.unknown = UnknownReason::no_link;
-  else if (!heard.sends_reports)
-    node.unknown = UnknownReason::old_release;
   else if (!heard.latest || node.age > cluster::report_age_max)
     node.unknown = UnknownReason::silent;
   return node;
@@ -62,7 +60,7 @@ bool has_leader_contact(const cluster::NodeReport& report) {
 }  // namespace
 
 std::string_view to_string(UnknownReason reason) {
-  constexpr std::array<std::string_view, 3> names{"no_link", "silent", "old_release"};
+  constexpr std::array<std::string_view, 2> names{"no_link", "silent"};
   return names.at(static_cast<std::size_t>(reason));
 }
 
@@ -123,11 +121,6 @@ std::string Survey::why_unknown(const SurveyedNode& node) const {
   const std::uint64_t id = node.member.id.value;
   if (node.unknown == UnknownReason::no_link)
     return fmt::format("node {} has no connection to node {}", observer.value, id);
-  if (node.unknown == UnknownReason::old_release)
-    return fmt::format(
-        "node {} runs release {}, which does not report its state to other nodes. "
-        "To check it, run `mainstay doctor`",
-        id, node.member.release);
   if (!node.report) return fmt::format("node {} has not reported its state yet", id);
   return fmt::format("node {} has not reported its state for {} s", id, node.age.count() / 1000);
 }
@@ -153,7 +146,6 @@ Evidence evidence_of(const Survey& survey, WallTime now) {
     seen.address = node.member.api_address;
     if (node.unknown) {
       seen.problem = survey.why_unknown(node);
-      seen.runs_old_release = node.unknown == UnknownReason::old_release;
       if (node.unknown != UnknownReason::no_link) seen.release = node.member.release;
       continue;
     }

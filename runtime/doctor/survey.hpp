@@ -18,8 +18,7 @@ namespace mainstay::doctor {
 // Why the current state of a node is unknown.
 enum class UnknownReason : std::uint8_t {
   no_link,
-  silent,       // The link is up, but no recent report has arrived.
-  old_release,  // Releases before 0.6.0 send no reports.
+  silent,  // The link is up, but no recent report has arrived.
 };
 std::string_view to_string(UnknownReason reason);
 

@@ -1,10 +1,10 @@
 #include "runtime/doctor/wording.hpp"
 
 #include <array>
-#include <ctime>
 
 #include <fmt/format.h>
 
+#include "runtime/base/time_text.hpp"
 #include "runtime/config/values.hpp"
 
 namespace mainstay::doctor {
@@ -18,12 +18,7 @@ std::string size_text(std::uint64_t bytes) {
 }
 
 std::string time_text(std::int64_t unix_seconds) {
-  const std::time_t seconds = unix_seconds;
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  char text[32];
-  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
-  return text;
+  return utc_text(std::chrono::sys_seconds{std::chrono::seconds{unix_seconds}}, "%FT%TZ");
 }
 
 std::string time_text(WallTime time) {

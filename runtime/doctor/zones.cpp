@@ -38,8 +38,7 @@ bool is_ready_voter(const Evidence& evidence, NodeId id) {
   const NodeSeen* node = find_node(evidence, id);
   const ClusterView* leader = leader_view(evidence);
   const MemberView* member = leader == nullptr ? nullptr : member_of(*leader, id);
-  // `voters` is 0 if the leader's release is older than 0.6.0, which does not report `takes_part`.
-  if (member != nullptr && leader->voters != 0 && !member->takes_part) return false;
+  if (member != nullptr && !member->takes_part) return false;
   if (node != nullptr && node->view) return node->ready;
   return member != nullptr && member->takes_part;
 }

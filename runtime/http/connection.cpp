@@ -22,6 +22,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "runtime/base/http_date.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/http/problem.hpp"
@@ -149,11 +150,7 @@ const std::string& IoThread::date(WallTime now) {
   const std::time_t second =
       std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
   if (second != date_second_) {
-    std::tm parts{};
-    gmtime_r(&second, &parts);
-    std::array<char, 40> text{};
-    std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts);
-    date_ = text.data();
+    date_ = http_date(now);
     date_second_ = second;
   }
   return date_;

@@ -1,15 +1,10 @@
 #include "runtime/http/target.hpp"
 
+#include "runtime/base/hex.hpp"
+
 namespace mainstay::http {
 
 namespace {
-
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 Result<std::string> decode_form(std::string_view text) {
   if (text.find('+') == std::string_view::npos) return percent_decode(text);
@@ -30,13 +25,12 @@ Result<std::string> percent_decode(std::string_view text) {
       decoded += text[i];
       continue;
     }
-    const int high = i + 2 < text.size() ? hex_value(text[i + 1]) : -1;
-    const int low = i + 2 < text.size() ? hex_value(text[i + 2]) : -1;
-    if (high < 0 || low < 0)
+    const auto byte = bytes_of_hex(text.substr(i + 1, 2));
+    if (!byte || byte->empty())
       return fail(Errc::invalid_argument,
                   "'%' at position " + std::to_string(i) +
                       " is not followed by two hexadecimal digits. Write a literal '%' as %25");
-    decoded += static_cast<char>(high * 16 + low);
+    decoded += *byte;
     i += 2;
   }
   return decoded;

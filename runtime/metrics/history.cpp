@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 
 namespace mainstay::metrics {
@@ -60,65 +61,48 @@ void add_sample(LoadSample& sum, const LoadSample& more, double factor) {
       std::max(sum.integration_delay_seconds, more.integration_delay_seconds);
 }
 
-Value amount_value(double amount) {
-  return Value::number(fmt::format("{:.6g}", amount));
-}
-
-double amount_of(const Value* value) {
-  if (value == nullptr || !value->is(json::Type::number)) return 0;
-  double amount = 0;
-  std::from_chars(value->text().data(), value->text().data() + value->text().size(), amount);
+// Reads a rate or a count. Anything but a number counts as 0.
+bool read_amount(const Value& value, double& amount) {
+  amount = 0;
+  if (value.is(json::Type::number))
+    std::from_chars(value.text().data(), value.text().data() + value.text().size(), amount);
   constexpr double amount_max = 1e15;  // Keeps all sums finite.
-  return std::clamp(amount, 0.0, amount_max);
+  amount = std::clamp(amount, 0.0, amount_max);
+  return true;
 }
 
-Value buckets_value(const BucketCounts& counts) {
-  json::Array items;
-  for (const std::uint64_t count : counts) items.push_back(Value::number(count));
-  return Value::array(std::move(items));
-}
+constexpr json::Form<double> as_amount{
+    [](const double& amount) { return Value::number(fmt::format("{:.6g}", amount)); }, read_amount};
 
-BucketCounts buckets_of(const json::Array& items) {
-  BucketCounts counts{};
-  if (items.size() != counts.size()) return counts;
-  for (std::size_t i = 0; i < counts.size(); ++i)
-    counts[i] = static_cast<std::uint64_t>(amount_of(&items[i]));
-  return counts;
+constexpr json::Form<BucketCounts> as_buckets{
+    [](const BucketCounts& counts) { return json::write(counts); },
+    [](const Value& value, BucketCounts& counts) {
+      const auto amounts = json::read<std::vector<double>>(value, as_amount);
+      if (amounts.size() != counts.size()) return false;
+      for (std::size_t i = 0; i < counts.size(); ++i)
+        counts[i] = static_cast<std::uint64_t>(amounts[i]);
+      return true;
+    }};
+
+void sample_fields(json::Fields& f, LoadSample& sample) {
+  f("reads", sample.reads, as_amount);
+  f("writes", sample.writes, as_amount);
+  f("errors", sample.errors, as_amount);
+  f("read_latency", sample.read_latency, as_buckets);
+  f("write_latency", sample.write_latency, as_buckets);
+  f("flush_ms", sample.flush_ms, as_amount);
+  f("lag", sample.lag_entries, as_amount);
+  f("adapters", sample.adapters, [](json::Fields& adapter, AdapterRates& rates) {
+    adapter("in", rates.messages_in, as_amount);
+    adapter("out", rates.operations_out, as_amount);
+  });
+  f.optional("delay", sample.integration_delay_seconds, as_amount);
 }
 
 Value sample_value(Step step, const LoadSample& sample) {
-  Value adapters = Value::object();
-  for (const auto& [name, rates] : sample.adapters)
-    adapters.set(name, Value::object({{"in", amount_value(rates.messages_in)},
-                                      {"out", amount_value(rates.operations_out)}}));
-  Value value = Value::object({{"step", Value::number(step)},
-                               {"reads", amount_value(sample.reads)},
-                               {"writes", amount_value(sample.writes)},
-                               {"errors", amount_value(sample.errors)},
-                               {"read_latency", buckets_value(sample.read_latency)},
-                               {"write_latency", buckets_value(sample.write_latency)},
-                               {"flush_ms", amount_value(sample.flush_ms)},
-                               {"lag", amount_value(sample.lag_entries)},
-                               {"adapters", std::move(adapters)}});
-  if (sample.integration_delay_seconds)
-    value.set("delay", amount_value(*sample.integration_delay_seconds));
+  Value value = Value::object({{"step", Value::number(step)}});
+  json::write_into(value, sample, sample_fields);
   return value;
-}
-
-LoadSample sample_of(const Value& value) {
-  LoadSample sample;
-  sample.reads = amount_of(value.find("reads"));
-  sample.writes = amount_of(value.find("writes"));
-  sample.errors = amount_of(value.find("errors"));
-  sample.read_latency = buckets_of(json::items_at(value, "read_latency"));
-  sample.write_latency = buckets_of(json::items_at(value, "write_latency"));
-  sample.flush_ms = amount_of(value.find("flush_ms"));
-  sample.lag_entries = amount_of(value.find("lag"));
-  if (const Value* delay = value.find("delay")) sample.integration_delay_seconds = amount_of(delay);
-  if (const Value* adapters = json::find(value, "adapters", json::Type::object))
-    for (const auto& [name, rates] : adapters->members())
-      sample.adapters[name] = {amount_of(rates.find("in")), amount_of(rates.find("out"))};
-  return sample;
 }
 
 bool is_selected(const HistoryQuery& query, NodeId node) {
@@ -169,7 +153,7 @@ void History::receive(NodeId from, std::string_view text) {
   for (const Value& value : samples->items()) {
     const auto step = static_cast<Step>(json::number_at(value, "step"));
     if (step > 0 && step > newest_ - steps_per_minute && step <= newest_ + steps_ahead)
-      add(from, step, sample_of(value));
+      add(from, step, json::read<LoadSample>(value, sample_fields));
   }
 }
 

@@ -28,10 +28,7 @@ Failure invalid_token(const std::string& reason) {
 
 // Decodes the first dot-separated part of `text`, which is base64url-encoded JSON in a JWT.
 json::Value first_part(std::string_view text) {
-  std::string digits{text.substr(0, text.find('.'))};
-  std::ranges::replace(digits, '-', '+');
-  std::ranges::replace(digits, '_', '/');
-  return json::parse(bytes_of_base64(digits)).value_or(json::Value{});
+  return json::parse(bytes_of_base64_url(text.substr(0, text.find('.')))).value_or(json::Value{});
 }
 
 // Returns a claim as a list. Providers may send a single value instead of a list with one item.

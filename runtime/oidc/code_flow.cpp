@@ -42,15 +42,7 @@ std::string derived(const char* purpose, const Settings& settings, const Attempt
 
 // Returns the PKCE challenge, which is the verifier's SHA-256 in base64url without padding.
 std::string challenge_of(const Attempt& attempt) {
-  const std::string hex = tls::sha256_hex(attempt.verifier);
-  std::string bytes;
-  for (std::size_t at = 0; at < hex.size(); at += 2)
-    bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
-  std::string challenge = base64(bytes);
-  std::ranges::replace(challenge, '+', '-');
-  std::ranges::replace(challenge, '/', '_');
-  std::erase(challenge, '=');
-  return challenge;
+  return base64_url(tls::sha256(attempt.verifier));
 }
 
 struct Reply {

@@ -1,84 +1,103 @@
 #include "runtime/placement/rows.hpp"
 
 #include <algorithm>
-#include <utility>
 
-#include "runtime/base/time_text.hpp"
-#include "runtime/record/rows.hpp"
+#include "runtime/base/json_fields.hpp"
 
 namespace mainstay::placement {
 
 namespace {
 
-using json::Type;
 using json::Value;
-using record::RowReader;
 
-Value access_value(const Access& access) {
-  Value value = Value::object({{"passed", Value::boolean(access.has_passed())},
-                               {"since", Value::string(time_text(access.since))}});
-  record::set_if_any(value, "problem", access.problem);
-  return value;
+void access_fields(json::Fields& f, Access& access) {
+  bool has_passed = access.has_passed();
+  f("passed", has_passed);
+  if (f.is_reading()) access.state = has_passed ? Access::State::passed : Access::State::failed;
+  f("since", access.since);
+  f.optional("problem", access.problem);
 }
 
-Access access_of(const Value* value) {
-  if (value == nullptr || !value->is(Type::object)) return {};
-  RowReader in{*value, "an access test"};
-  return {in.boolean("passed") ? Access::State::passed : Access::State::failed,
-          time_of(in.text("since")).value_or(WallTime{}), in.text("problem")};
+void content_fields(json::Fields& f, Content& content) {
+  f.optional("content_hash", content.hash);
+  f.optional("installed_hash", content.installed);
+  f.optional("problem", content.problem);
+  f.optional("directory", content.directory);
+  f.optional("cannot_start", content.cannot_start);
+  f.when(content.access.state != Access::State::untested, "access", content.access, access_fields);
 }
 
-Value candidate_value(const Candidate& candidate) {
-  Value value = Value::object(
-      {{"kind", Value::string(candidate.kind)}, {"hash", Value::string(candidate.hash)}});
-  if (candidate.everywhere) value.set("everywhere", Value::boolean(true));
-  record::set_if_any(value, "state", candidate.state);
-  record::set_if_any(value, "detail", candidate.detail);
-  add_progress(value, candidate.progress);
-  record::set_if_any(value, "zone", candidate.zone);
-  record::set_if_any(value, "declines", candidate.declines);
-  add_content(value, candidate.content);
-  return value;
+void progress_fields(json::Fields& f, Progress& progress) {
+  f.optional("lag_seconds", progress.lag_seconds);
+  f.optional("stuck", progress.stuck);
+  f.optional("rejected_writes", progress.rejected_writes);
+  f.optional("last_rejection", progress.last_rejection);
+  f.optional("deferred", progress.deferred);
 }
 
-std::map<std::string, std::string> deferred_actors_of(const Value& deferred) {
-  std::map<std::string, std::string> reasons;
-  if (deferred.is(Type::object))
-    for (const auto& [key, reason] : deferred.members()) reasons[key] = reason.text();
-  return reasons;
+void candidate_fields(json::Fields& f, Candidate& candidate) {
+  f("kind", candidate.kind);
+  f("hash", candidate.hash);
+  f.optional("everywhere", candidate.everywhere);
+  f.optional("state", candidate.state);
+  f.optional("detail", candidate.detail);
+  progress_fields(f, candidate.progress);
+  f.optional("zone", candidate.zone);
+  f.optional("declines", candidate.declines);
+  content_fields(f, candidate.content);
 }
 
-Candidate candidate_of(const std::string& name, const Value& value) {
-  RowReader in{value, "a candidate"};
-  return {name,
-          in.text("kind"),
-          in.text("hash"),
-          in.boolean("everywhere"),
-          in.text("state"),
-          in.text("detail"),
-          {in.number("lag_seconds"), in.text("stuck"), in.number("rejected_writes"),
-           in.text("last_rejection"), deferred_actors_of(in.any("deferred"))},
-          in.text("zone"),
-          in.text("declines"),
-          content_of(value)};
+// The candidates are stored as one object, under their names. An invalid field of a candidate does
+// not make the node's row invalid.
+constexpr json::Form<std::vector<Candidate>> candidates_by_name{
+    [](const std::vector<Candidate>& all) {
+      Value object = Value::object();
+      for (const Candidate& one : all) object.set(one.name, json::write(one, candidate_fields));
+      return object;
+    },
+    [](const Value& object, std::vector<Candidate>& all) {
+      if (!object.is(json::Type::object)) return false;
+      for (const auto& [name, one] : object.members())
+        all.emplace_back(json::read<Candidate>(one, candidate_fields)).name = name;
+      return true;
+    },
+    "an object"};
+
+auto placement_fields(const Tables& tables) {
+  return [&tables](json::Fields& f, Placement& row) {
+    f.required(tables.one, row.name);
+    f("node", row.node);
+    f.optional("boot", row.boot);
+    f("epoch", row.epoch);
+    f("paused", row.paused);
+    f.optional("prefer", row.prefer);
+    f.optional("since", row.since);
+    f.optional("paused_by", row.paused_by);
+    f.optional("quarantine", row.quarantine);
+    f.optional("releases", row.releases);
+  };
+}
+
+auto node_fields(const Tables& tables) {
+  return [&tables](json::Fields& f, Node& row) {
+    f("node", row.node);
+    f.required("boot", row.boot);
+    f("draining", row.draining);
+    f.optional("zone", row.zone);
+    f.when(row.priority != limits::node_priority_default, "priority", row.priority);
+    f.required(tables.many, row.candidates, candidates_by_name);
+    f.optional("mistakes", row.mistakes);
+  };
 }
 
 }  // namespace
 
 void add_content(Value& object, const Content& content) {
-  record::set_if_any(object, "content_hash", content.hash);
-  record::set_if_any(object, "installed_hash", content.installed);
-  record::set_if_any(object, "problem", content.problem);
-  record::set_if_any(object, "directory", content.directory);
-  if (content.cannot_start) object.set("cannot_start", Value::boolean(true));
-  if (content.access.state != Access::State::untested)
-    object.set("access", access_value(content.access));
+  json::write_into(object, content, content_fields);
 }
 
 Content content_of(const Value& object) {
-  RowReader in{object, "a candidate"};
-  return {in.text("content_hash"),    in.text("installed_hash"), in.text("problem"),
-          in.boolean("cannot_start"), in.text("directory"),      access_of(object.find("access"))};
+  return json::read<Content>(object, content_fields);
 }
 
 bool hashes_differ(std::string_view one, std::string_view other) {
@@ -89,85 +108,23 @@ bool hashes_differ(std::string_view one, std::string_view other) {
 }
 
 void add_progress(Value& object, const Progress& progress) {
-  if (progress.lag_seconds != 0) object.set("lag_seconds", Value::number(progress.lag_seconds));
-  record::set_if_any(object, "stuck", progress.stuck);
-  if (progress.rejected_writes != 0)
-    object.set("rejected_writes", Value::number(progress.rejected_writes));
-  record::set_if_any(object, "last_rejection", progress.last_rejection);
-  json::Object deferred;
-  for (const auto& [key, reason] : progress.deferred)
-    deferred.emplace_back(key, Value::string(reason));
-  if (!deferred.empty()) object.set("deferred", Value::object(std::move(deferred)));
+  json::write_into(object, progress, progress_fields);
 }
 
 Value to_value(const Tables& tables, const Placement& row) {
-  Value value = Value::object();
-  value.set(tables.one, Value::string(row.name));
-  value.set("node", Value::number(row.node));
-  record::set_if_any(value, "boot", row.boot);
-  value.set("epoch", Value::number(row.epoch));
-  value.set("paused", Value::boolean(row.paused));
-  if (row.prefer != 0) value.set("prefer", Value::number(row.prefer));
-  record::set_if_any(value, "since", row.since);
-  record::set_if_any(value, "paused_by", row.paused_by);
-  record::set_if_any(value, "quarantine", row.quarantine);
-  if (row.releases != 0) value.set("releases", Value::number(row.releases));
-  return value;
+  return json::write(row, placement_fields(tables));
 }
 
 Result<Placement> placement_of(const Tables& tables, const Value& value) {
-  RowReader in{value, "a placement"};
-  Placement row;
-  row.name = in.text(tables.one, true);
-  row.node = in.number("node");
-  row.boot = in.text("boot");
-  row.epoch = in.number("epoch");
-  row.paused = in.boolean("paused");
-  row.prefer = in.number("prefer");
-  row.since = in.text("since");
-  row.paused_by = in.text("paused_by");
-  row.quarantine = in.text("quarantine");
-  row.releases = in.number("releases");
-  return in.result(std::move(row));
+  return json::read_strictly<Placement>(value, "a placement", placement_fields(tables));
 }
 
 Value to_value(const Tables& tables, const Node& row) {
-  Value value = Value::object();
-  value.set("node", Value::number(row.node));
-  value.set("boot", Value::string(row.boot));
-  value.set("draining", Value::boolean(row.draining));
-  record::set_if_any(value, "zone", row.zone);
-  if (row.priority != limits::node_priority_default)
-    value.set("priority", Value::number(row.priority));
-  Value candidates = Value::object();
-  for (const Candidate& one : row.candidates) candidates.set(one.name, candidate_value(one));
-  value.set(tables.many, std::move(candidates));
-  if (row.mistakes.empty()) return value;
-  Value mistakes = Value::object();
-  for (const auto& [name, mistake] : row.mistakes) mistakes.set(name, Value::string(mistake));
-  value.set("mistakes", std::move(mistakes));
-  return value;
+  return json::write(row, node_fields(tables));
 }
 
 Result<Node> node_of(const Tables& tables, const Value& value) {
-  RowReader in{value, "a node's row"};
-  Node row;
-  row.node = in.number("node");
-  row.boot = in.text("boot", true);
-  row.draining = in.boolean("draining");
-  row.zone = in.text("zone");
-  if (value.find("priority") != nullptr) row.priority = in.number("priority");
-  const Value candidates = in.any(tables.many);
-  if (!candidates.is(Type::object)) {
-    in.wrong(tables.many, "an object");
-    return in.result(std::move(row));
-  }
-  for (const auto& [name, one] : candidates.members())
-    row.candidates.push_back(candidate_of(name, one));
-  if (const Value mistakes = in.any("mistakes"); mistakes.is(Type::object))
-    for (const auto& [name, mistake] : mistakes.members())
-      if (mistake.is(Type::string)) row.mistakes.emplace(name, mistake.text());
-  return in.result(std::move(row));
+  return json::read_strictly<Node>(value, "a node's row", node_fields(tables));
 }
 
 }  // namespace mainstay::placement

@@ -65,8 +65,3 @@ Result<void> check_schema(const Declaration& declaration, const json::Value& val
 std::string text_of(const Dimensions& dimensions);
 
 }  // namespace mainstay::record
-
-// Former names that were part of a release. They remain so that existing code still compiles.
-namespace mainstay::record {
-inline constexpr auto& place_of = collection_for;
-}  // namespace mainstay::record

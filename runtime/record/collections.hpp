@@ -42,8 +42,3 @@ class Collections {
 };
 
 }  // namespace mainstay::record
-
-// Former names that were part of a release. They remain so that existing code still compiles.
-namespace mainstay::record {
-using Place = OpenCollection;
-}  // namespace mainstay::record

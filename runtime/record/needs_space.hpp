@@ -24,14 +24,6 @@ inline bool needs_space(const Command& command) {
            (internal == nullptr || internal->low_disk == InternalCollection::LowDisk::refused);
   });
 }
-// Returns whether releases before 0.7 would require free disk space for this command. The only
-// collections that they exempt are those whose names start with '_'.
-inline bool needed_space_before_0_7(const Command& command) {
-  if (command.kind == CommandKind::region) return needs_space(command);
-  return std::ranges::any_of(command.actions, [](const Action& action) {
-    return action.kind != ActionKind::remove && !action.collection.starts_with('_');
-  });
-}
 inline bool needs_space(const Batch& batch) {
   return std::any_of(batch.commands.begin(), batch.commands.end(),
                      [](const Command& command) { return needs_space(command); });

@@ -22,13 +22,9 @@ Command set_retention(const StateReader& view, std::uint64_t hours) {
                      json::Value::object({{"window_hours", json::Value::number(hours)}}));
 }
 
-Result<void> check_retention_allows(const StateReader& view, ClusterVersion version) {
-  const std::uint64_t window = retention_window_ms(view);
-  if (version >= retention_setting_version || window == limits::retention_window_ms) return {};
-  return fail(Errc::conflict,
-              "the retention window is " + std::to_string(window / retention_hour_ms) +
-                  " hours, but cluster version " + std::to_string(version) +
-                  " supports only 48 hours. Run `mainstay retention set 48h` first");
+bool retention_allows(const StateReader& view, ClusterVersion version) {
+  return version >= retention_setting_version ||
+         retention_window_ms(view) == limits::retention_window_ms;
 }
 
 }  // namespace mainstay::record

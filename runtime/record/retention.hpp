@@ -39,8 +39,8 @@ std::uint64_t retention_window_ms(const StateReader& view);
 // since `view`.
 Command set_retention(const StateReader& view, std::uint64_t hours);
 
-// Checks whether the cluster can switch to `version`. Cluster versions before 3 have a fixed
-// window, so the operator must first reset the window to the default. Errors: conflict.
-Result<void> check_retention_allows(const StateReader& view, ClusterVersion version);
+// Returns whether a stored entry that changes the cluster to `version` takes effect. Cluster
+// versions before 3 have a fixed window, so they require the default.
+bool retention_allows(const StateReader& view, ClusterVersion version);
 
 }  // namespace mainstay::record

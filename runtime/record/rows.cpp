@@ -1,60 +1,12 @@
 #include "runtime/record/rows.hpp"
 
-#include <charconv>
 #include <iterator>
 
 #include "runtime/base/utf8.hpp"
 
 namespace mainstay::record {
 
-using json::Type;
 using json::Value;
-
-RowReader::RowReader(const Value& value, const char* what) : value_{value}, what_{what} {
-  if (!value.is(Type::object)) wrong_ = "is not a JSON object";
-}
-
-const Value* RowReader::find(const char* name) const {
-  return value_.is(Type::object) ? value_.find(name) : nullptr;
-}
-
-void RowReader::wrong(const char* name, const char* wanted) {
-  if (wrong_.empty()) wrong_ = "needs '" + std::string{name} + "': " + wanted;
-}
-
-std::string RowReader::text(const char* name, bool must) {
-  const Value* found = find(name);
-  if (found != nullptr && found->is(Type::string)) return found->text();
-  if (must || found != nullptr) wrong(name, "a string");
-  return {};
-}
-
-std::uint64_t RowReader::number(const char* name) {
-  const Value* found = find(name);
-  if (found == nullptr) return 0;
-  std::uint64_t result = 0;
-  if (found->is(Type::number)) {
-    const std::string& digits = found->text();
-    const auto end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, result);
-    if (read.ec == std::errc{} && read.ptr == end) return result;
-  }
-  wrong(name, "a whole number");
-  return 0;
-}
-
-bool RowReader::boolean(const char* name) {
-  const Value* found = find(name);
-  if (found == nullptr) return false;
-  if (found->is(Type::boolean)) return found->as_boolean();
-  wrong(name, "true or false");
-  return false;
-}
-
-Value RowReader::any(const char* name) {
-  const Value* found = find(name);
-  return found == nullptr ? Value{} : *found;
-}
 
 void set_if_any(Value& row, const char* name, const std::string& text) {
   if (!text.empty()) row.set(name, Value::string(text));

@@ -17,37 +17,6 @@
 
 namespace mainstay::record {
 
-// Reads the fields of one row and remembers the first error, which result() reports. `value` must
-// outlive the reader. `what` names the row in the error message.
-class RowReader {
- public:
-  RowReader(const json::Value& value, const char* what);
-
-  // These return "", 0, false or null for a missing field. If `must` is set, a missing field is an
-  // error.
-  std::string text(const char* name, bool must = false);
-  std::uint64_t number(const char* name);
-  bool boolean(const char* name);
-  json::Value any(const char* name);
-
-  // Records an error for the field `name`. `wanted` describes the expected value.
-  void wrong(const char* name, const char* wanted);
-  // Returns `row` if all fields were valid. Errors: corrupt, with the first missing or invalid
-  // field.
-  template <class Row>
-  Result<Row> result(Row row) const {
-    if (wrong_.empty()) return row;
-    return fail(Errc::corrupt, std::string{what_} + " " + wrong_);
-  }
-
- private:
-  const json::Value* find(const char* name) const;
-
-  const json::Value& value_;
-  const char* what_;
-  std::string wrong_;
-};
-
 // Sets a field unless the text is empty, which keeps rows short.
 void set_if_any(json::Value& row, const char* name, const std::string& text);
 // Sets a field unless the value is null.

@@ -35,7 +35,8 @@ struct ApplyOptions {
   std::size_t expire_rows_min = limits::expire_rows_min;
   // The conversions of records for each cluster version (versions/version.hpp).
   RecordForms forms = known_forms();
-  ClusterVersion version = 1;  // The active cluster version.
+  // The active cluster version. A batch that was built for another one is rejected with `busy`.
+  ClusterVersion version = newest_version(forms);
 };
 
 // The outcomes of one batch, in the order of its commands. A command with the outcome `busy` must

@@ -14,7 +14,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/rows.hpp"
@@ -25,6 +25,18 @@ namespace {
 
 using Gap = TimeState::Gap;
 using Uncertain = TimeState::Uncertain;
+
+void time_state_fields(json::Fields& f, TimeState& state) {
+  f("gaps", state.gaps, [](json::Fields& inner, Gap& gap) {
+    inner("from", gap.from);
+    inner("until", gap.until);
+  });
+  f("uncertain", state.uncertain, [](json::Fields& inner, Uncertain& span) {
+    inner("from", span.from);
+    inner("until", span.until);
+    inner("revision", span.revision);
+  });
+}
 
 // Returns whether the entry carries evidence about its time. Entries of release 0.5 and entries
 // that a restore creates have none.
@@ -156,30 +168,12 @@ std::uint64_t TimeState::retention_delay(std::uint64_t now, std::uint64_t window
 }
 
 TimeState read_time_state(const StateReader& view) {
-  TimeState state;
   const auto row = find_value(view, system_collection::time, time_state_key);
-  if (!row) return state;
-  for (const json::Value& gap : json::items_at(*row, "gaps"))
-    state.gaps.push_back({json::number_at(gap, "from"), json::number_at(gap, "until")});
-  for (const json::Value& span : json::items_at(*row, "uncertain"))
-    state.uncertain.push_back({json::number_at(span, "from"), json::number_at(span, "until"),
-                               json::number_at(span, "revision")});
-  return state;
+  return row ? json::read<TimeState>(*row, time_state_fields) : TimeState{};
 }
 
 std::string to_json(const TimeState& state) {
-  using json::Value;
-  json::Array gaps;
-  json::Array uncertain;
-  for (const Gap& gap : state.gaps)
-    gaps.push_back(
-        Value::object({{"from", Value::number(gap.from)}, {"until", Value::number(gap.until)}}));
-  for (const Uncertain& span : state.uncertain)
-    uncertain.push_back(Value::object({{"from", Value::number(span.from)},
-                                       {"until", Value::number(span.until)},
-                                       {"revision", Value::number(span.revision)}}));
-  return json::to_text(Value::object({{"gaps", Value::array(std::move(gaps))},
-                                      {"uncertain", Value::array(std::move(uncertain))}}));
+  return json::to_text(json::write(state, time_state_fields));
 }
 
 WallTime expiry_time(const StateReader& view, WallTime now) {

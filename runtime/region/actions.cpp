@@ -21,7 +21,6 @@
 
 #include "runtime/cluster/mail.hpp"
 #include "runtime/placement/rows.hpp"
-#include "runtime/record/ranges.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/region/receiver.hpp"
@@ -194,21 +193,16 @@ class Planner {
   // move. An actor kind stores its position in the change feed in two rows: a local row in
   // "hub-service-positions", and a replicated row in "hub-follows"
   // (runtime/actor/follow_position.hpp). The peer can continue from that position only if the
-  // replicated row exists and the peer's cluster version supports it.
+  // replicated row exists.
   void check_followers() {
-    for (const std::string& kind : cluster::mail::stored_kinds(view_)) {
-      if (!record::find_value(view_, "hub-service-positions", kind)) continue;
-      const std::string risk = fmt::format(
-          "the actor kind '{}' may get all followed records again, and repeat its postings", kind);
-      if (pairing().peer_version < record::serial_turns_version)
-        refuse(
-            "follower_repeats", Errc::conflict,
-            "cannot hand over, because " + risk + ". First finalize the upgrade in both regions");
-      else if (!record::find_value(view_, "hub-follows", kind))
+    for (const std::string& kind : cluster::mail::stored_kinds(view_))
+      if (record::find_value(view_, "hub-service-positions", kind) &&
+          !record::find_value(view_, "hub-follows", kind))
         warn("follower_repeats",
-             risk + ". To avoid that, first finalize the upgrade in both regions",
+             fmt::format("the actor kind '{}' may get all followed records again, and repeat its "
+                         "postings. To avoid that, first finalize the upgrade in both regions",
+                         kind),
              {{"kind", json::Value::string(kind)}});
-    }
   }
   // Rejects giving homes to the peer unless the link works in both directions. If the default home
   // moves, the peer must also be able to run all adapters and services.
@@ -231,9 +225,8 @@ class Planner {
     else if (has_default_home && !read_report(view_, pairing()).peer_duties &&
              !duties_of(view_).empty())
       warn("peer_unchecked",
-           fmt::format("region {} has not reported which adapters and services it can run, which "
-                       "needs release 0.7.0. Check `mainstay flow status` and `mainstay service "
-                       "list` there",
+           fmt::format("region {} has not reported yet which adapters and services it can run. "
+                       "Check `mainstay flow status` and `mainstay service list` there",
                        peer_));
     if (has_default_home) check_followers();
   }
@@ -295,16 +288,9 @@ class Planner {
 
 }  // namespace
 
-Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair,
-              record::ClusterVersion version) {
+Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair) {
   Planner planner{view, now_millis};
   planner.name_regions(pair.self, pair.peer);
-  if (version < record::regions_version)
-    planner.refuse("cluster_version", Errc::conflict,
-                   fmt::format("regions require cluster version {}, but the cluster has version "
-                               "{}. Upgrade all nodes to release 0.6.0 or later, and run `mainstay "
-                               "upgrade finalize`",
-                               record::regions_version, version));
   planner.propose(record::pair_regions(pair.self, pair.peer, pair.times, pair.are_default_times),
                   planner.pairing().is_paired() ? "already_paired" : "invalid");
   planner.effect("pair", fmt::format("pair this cluster, as the primary region {}, with region {}",
@@ -327,17 +313,12 @@ Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const N
 }
 
 Plan plan_times(const record::StateReader& view, std::uint64_t now_millis,
-                const record::WantedTimes& times, record::ClusterVersion version) {
+                const record::WantedTimes& times) {
   Planner planner{view, now_millis};
   const Status& status = planner.status();
   if (!planner.propose_for_pair(record::set_times(times),
                                 status.is_primary() ? "lease_expired" : "not_holder"))
     return planner.finish();
-  if (status.pairing.has_heard_peer()) version = std::min(version, status.pairing.peer_version);
-  if (version < record::region_times_version)
-    planner.refuse("cluster_version", Errc::conflict,
-                   "changing the times requires cluster version 5 in both regions. Upgrade them to "
-                   "release 0.8.0 or later, and run `mainstay upgrade finalize` in each");
   const std::string both = fmt::format("a lease of {:g} s and a silence of {:g} s",
                                        static_cast<double>(times.lease_ms) / 1000,
                                        static_cast<double>(times.silence_ms) / 1000);

@@ -39,13 +39,12 @@ struct NewPair {
   // True if the operator specified neither the lease nor the silence time.
   bool are_default_times = false;
 };
-// Plans pairing this cluster, as the primary, with another region. `version` is the cluster
-// version. In all of these functions, `now_millis` is the cluster time.
-Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair,
-              record::ClusterVersion version);
+// Plans pairing this cluster, as the primary, with another region. In all of these functions,
+// `now_millis` is the cluster time.
+Plan plan_add(const record::StateReader& view, std::uint64_t now_millis, const NewPair& pair);
 // Plans changing the pair's lease and silence times.
 Plan plan_times(const record::StateReader& view, std::uint64_t now_millis,
-                const record::WantedTimes& times, record::ClusterVersion version);
+                const record::WantedTimes& times);
 // Plans ending the pairing.
 Plan plan_remove(const record::StateReader& view, std::uint64_t now_millis);
 // Plans moving the home of `collection` to `region`.

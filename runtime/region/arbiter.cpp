@@ -18,8 +18,8 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/rows.hpp"
 #include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
@@ -52,35 +52,24 @@ struct ArbiterRecord {
   record::Revision peer_position = 0;
 };
 
-std::string counter_name(record::RegionNumber region) {
-  return fmt::format("counter_{}", region);
-}
-
-std::string position_name(record::RegionNumber region) {
-  return fmt::format("position_{}", region);
+// Returns the record's field list. The names of its fields contain the numbers of the regions.
+auto arbiter_record_form(const record::Pairing& pairing) {
+  return [&pairing](json::Fields& f, ArbiterRecord& row) {
+    f.required("id", row.id);
+    f(fmt::format("counter_{}", pairing.self), row.own_counter);
+    f(fmt::format("counter_{}", pairing.peer), row.peer_counter);
+    f(fmt::format("position_{}", pairing.self), row.own_position);
+    f(fmt::format("position_{}", pairing.peer), row.peer_position);
+    f("lost", row.lost);
+    if (row.id.empty() || row.id.size() > arbiter_id_bytes_max) f.wrong("id", "a short text");
+  };
 }
 
 Result<ArbiterRecord> parse_arbiter_record(const std::string& text,
                                            const record::Pairing& pairing) {
   TRY_ASSIGN(const json::Value value, json::parse(text));
-  record::RowReader reader{value, "the pair's record at the arbiter"};
-  ArbiterRecord row{reader.text("id", true), reader.number(counter_name(pairing.self).c_str()),
-                    reader.number(counter_name(pairing.peer).c_str()), reader.number("lost")};
-  row.own_position = reader.number(position_name(pairing.self).c_str());
-  row.peer_position = reader.number(position_name(pairing.peer).c_str());
-  if (row.id.empty() || row.id.size() > arbiter_id_bytes_max) reader.wrong("id", "a short text");
-  return reader.result(std::move(row));
-}
-
-std::string arbiter_record_text(const ArbiterRecord& row, const record::Pairing& pairing) {
-  using json::Value;
-  return json::to_text(
-      Value::object({{"id", Value::string(row.id)},
-                     {counter_name(pairing.self), Value::number(row.own_counter)},
-                     {counter_name(pairing.peer), Value::number(row.peer_counter)},
-                     {position_name(pairing.self), Value::number(row.own_position)},
-                     {position_name(pairing.peer), Value::number(row.peer_position)},
-                     {"lost", Value::number(row.lost)}}));
+  return json::read_strictly<ArbiterRecord>(value, "the pair's record at the arbiter",
+                                            arbiter_record_form(pairing));
 }
 
 bool peer_holds_a_home(const Moment& moment) {
@@ -169,7 +158,8 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     row->lost = 0;
   ++row->own_counter;
   stage_ = Stage::writing;
-  return ArbiterCall{pairing.id, arbiter_record_text(*row, pairing), read_.version};
+  const json::Value value = json::write(*row, arbiter_record_form(pairing));
+  return ArbiterCall{pairing.id, json::to_text(value), read_.version};
 }
 
 // Returns whether the peer's lease has certainly expired and the peer holds a home to take over.

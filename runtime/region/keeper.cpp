@@ -103,7 +103,7 @@ std::optional<record::Command> Keeper::follow_defaults(const Moment& moment) con
   const record::Pairing& pairing = moment.pairing;
   const record::Home home = record::home_of(record::read_homes(moment.view), record::default_home);
   if (!home.times.are_defaults || home.holder != pairing.self || !had_lease_at_heartbeat(pairing) ||
-      std::min(moment.here.version, pairing.peer_version) < record::region_times_version)
+      !pairing.has_heard_peer())
     return std::nullopt;
   record::WantedTimes wanted = home.times;
   if (!has_arbiter_)

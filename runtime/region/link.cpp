@@ -57,9 +57,7 @@ Work Link::step(const record::StateReader& view, const record::RegionFacts& here
   work.merge = parts_->replicator.next_merge(moment);
   if (work.merge) work.merged_records = parts_->replicator.records_in_merge();
   work.fetch = parts_->replicator.next_fetch(moment);
-  if (pairing.peer_newest_version < duties_version) {
-    parts_->peer_duties.reset();
-  } else if (work.fetch && now >= duties_at_ && !parts_->replicator.fault()) {
+  if (pairing.has_heard_peer() && work.fetch && now >= duties_at_ && !parts_->replicator.fault()) {
     work.wants_duties = true;
     duties_at_ = now + heartbeat_interval(pairing) / 2;
   }

@@ -11,9 +11,6 @@
 
 namespace mainstay::region {
 
-// A peer whose release supports this cluster version serves GET /v1/region/duties.
-inline constexpr record::ClusterVersion duties_version = 4;
-
 // Returns the adapters and services that this region runs when it is the primary. Nodes for which
 // `is_alive` returns false are ignored.
 Duties duties_of(const record::StateReader& view,

@@ -11,9 +11,11 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "runtime/base/limits.hpp"
-#include "runtime/record/author.hpp"
 #include "runtime/record/regions/region_commands.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/region/rows.hpp"
 
 namespace mainstay::region {
@@ -58,10 +60,6 @@ std::optional<record::Command> Replicator::next_merge(const Moment& moment) {
   merge_end_millis_ = page.end_millis;
   records_in_merge_ = 0;
   for (const record::PageCommit& commit : page.commits) records_in_merge_ += commit.changes.size();
-  // A merged page goes into the log, where nodes with an earlier release may read it. They do not
-  // know the field `author`, so it is removed until the cluster version supports it.
-  if (moment.here.version < record::authors_version)
-    for (record::PageCommit& commit : page.commits) commit.author = {};
   return record::merge_page(page);
 }
 
@@ -87,6 +85,16 @@ bool Replicator::accept(const Moment& moment, record::Page& page) {
   page.acknowledged = acknowledged;
   if (refusal) {
     if (auto fault = fault_of(*refusal)) note_failure(*std::move(fault));
+    return false;
+  }
+  // The state machine would accept such a page, because it must replay old logs. The page stays
+  // unacknowledged, so the peer keeps its commits and sends them again after its upgrade.
+  if (page.version < record::version_floor) {
+    note_failure({Cause::cluster_version,
+                  fmt::format("it has cluster version {}, but this release needs version {} or "
+                              "later. Upgrade it to release 0.9.0 or later, and run `mainstay "
+                              "upgrade finalize` there",
+                              page.version, record::version_floor)});
     return false;
   }
   // A page that continues from this region's position is at least as recent as all pages merged so

@@ -1,11 +1,10 @@
 #include "runtime/region/rows.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/region/receiver.hpp"
 
 namespace mainstay::region {
 
@@ -27,37 +26,51 @@ std::optional<json::Value> row_of_pairing(const record::StateReader& view,
   return row;
 }
 
-void set_fault(json::Value& row, const char* name, const std::optional<Fault>& fault) {
-  if (!fault) return;
-  row.set(name, json::Value::object(
-                    {{"cause", json::Value::string(std::string{to_string(fault->cause)})},
-                     {"detail", json::Value::string(fault->detail.substr(0, detail_bytes_max))}}));
+// Returns the field list of a fault. A cause that this release does not know is read as `unknown`.
+auto fault_form(Cause unknown) {
+  return [unknown](json::Fields& f, Fault& fault) {
+    std::string cause{to_string(fault.cause)};
+    std::string detail = fault.detail.substr(0, detail_bytes_max);
+    f("cause", cause);
+    f("detail", detail);
+    if (f.is_reading()) fault = {cause_of(cause).value_or(unknown), std::move(detail)};
+  };
+}
+
+// The row continues with the peer's duties (set_duties()), and then with in_step_fields().
+void report_fields(json::Fields& f, Report& report) {
+  f.optional("link", report.link, fault_form(Cause::merge_refused));
+  f.optional("clock_offset_ms", report.clock_offset_ms);
+  f.optional("has_arbiter", report.has_arbiter);
+  f.optional("arbiter", report.arbiter, fault_form(Cause::arbiter_rejected));
+  f.optional("arbiter_expires", report.arbiter_expires_millis);
+}
+
+void in_step_fields(json::Fields& f, InStep& in_step) {
+  f.optional("in_step_arbiter", in_step.arbiter);
+  f.when(!in_step.arbiter.empty(), "in_step_counter", in_step.counter);
+}
+
+// The fields that a duty adds to those of its placement::Content.
+void duty_fields(json::Fields& f, Duty& duty) {
+  f.optional("failing_nodes", duty.failing_nodes,
+             [](json::Fields& item, std::uint64_t& node, std::string& problem) {
+               item("node", node);
+               item("problem", problem);
+             });
 }
 
 json::Value duty_value(const Duty& duty) {
   json::Value value = json::Value::object();
   add_content(value, duty);
-  json::Array nodes;
-  for (const auto& [node, problem] : duty.failing_nodes)
-    nodes.push_back(json::Value::object(
-        {{"node", json::Value::number(node)}, {"problem", json::Value::string(problem)}}));
-  if (!nodes.empty()) value.set("failing_nodes", json::Value::array(std::move(nodes)));
+  json::write_into(value, duty, duty_fields);
   return value;
 }
 
 Duty duty_of(const json::Value& value, bool is_paused) {
   Duty duty{placement::content_of(value), is_paused};
-  for (const json::Value& one : json::items_at(value, "failing_nodes"))
-    duty.failing_nodes.emplace(json::number_at(one, "node"), text_of(one, "problem"));
+  json::read_into(value, duty, duty_fields);
   return duty;
-}
-
-// Reads the fault in the field `name` of `row`. A cause name that this release does not recognize
-// is replaced by the cause `unknown`.
-std::optional<Fault> stored_fault(const json::Value& row, const char* name, Cause unknown) {
-  const json::Value* fault = row.find(name);
-  if (fault == nullptr) return std::nullopt;
-  return Fault{cause_of(text_of(*fault, "cause")).value_or(unknown), text_of(*fault, "detail")};
 }
 
 }  // namespace
@@ -97,37 +110,17 @@ std::optional<Duties> duties_in(const json::Value& object) {
 Report read_report(const record::StateReader& view, const record::Pairing& pairing) {
   const auto row = row_of_pairing(view, pairing, report_key);
   if (!row) return {};
-  Report report;
-  report.link = stored_fault(*row, "link", Cause::merge_refused);
-  report.has_arbiter = row->find("has_arbiter") != nullptr;
-  report.arbiter = stored_fault(*row, "arbiter", Cause::arbiter_rejected);
-  if (const json::Value* offset = row->find("clock_offset_ms");
-      offset != nullptr && offset->is(json::Type::number)) {
-    const std::string& digits = offset->text();
-    std::int64_t millis = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), millis);
-    report.clock_offset_ms = millis;
-  }
-  if (pairing.peer_newest_version >= duties_version) report.peer_duties = duties_in(*row);
-  report.in_step = {text_of(*row, "in_step_arbiter"), json::number_at(*row, "in_step_counter")};
-  report.arbiter_expires_millis = json::number_at(*row, "arbiter_expires");
+  Report report = json::read<Report>(*row, report_fields);
+  report.peer_duties = duties_in(*row);
+  report.in_step = json::read<InStep>(*row, in_step_fields);
   return report;
 }
 
 record::Action put_report(const record::Pairing& pairing, const Report& report) {
   json::Value row = json::Value::object({{"pairing", json::Value::string(owner_of_rows(pairing))}});
-  set_fault(row, "link", report.link);
-  if (report.clock_offset_ms)
-    row.set("clock_offset_ms", json::Value::number(*report.clock_offset_ms));
-  if (report.has_arbiter) row.set("has_arbiter", json::Value::boolean(true));
-  set_fault(row, "arbiter", report.arbiter);
-  if (report.arbiter_expires_millis != 0)
-    row.set("arbiter_expires", json::Value::number(report.arbiter_expires_millis));
+  json::write_into(row, report, report_fields);
   if (report.peer_duties) set_duties(row, *report.peer_duties);
-  if (!report.in_step.arbiter.empty()) {
-    row.set("in_step_arbiter", json::Value::string(report.in_step.arbiter));
-    row.set("in_step_counter", json::Value::number(report.in_step.counter));
-  }
+  json::write_into(row, report.in_step, in_step_fields);
   return record::put_action(record::system_collection::regions, report_key, row);
 }
 

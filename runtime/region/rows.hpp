@@ -52,7 +52,8 @@ struct Duty : placement::Content {
 // The duties by type and name, such as "adapter shop".
 using Duties = std::map<std::string, Duty>;
 // These functions write and read two JSON fields. `duties` lists the names of the duties that are
-// not paused. `contents` maps the name of every duty to its hashes. Release 0.7 has only `duties`.
+// not paused. `contents` maps the name of every duty to its hashes. A row of release 0.7 has only
+// `duties`.
 void set_duties(json::Value& object, const Duties& duties);
 std::optional<Duties> duties_in(const json::Value& object);
 
@@ -74,7 +75,7 @@ struct Report {
   // The reason why the arbiter cannot be used or would allow no automatic take-over, if there is
   // one.
   std::optional<Fault> arbiter;
-  // The peer's adapters and services, as the peer last reported them. Release 0.6 reports none.
+  // The peer's adapters and services, as the peer last reported them.
   std::optional<Duties> peer_duties = {};
   InStep in_step = {};
   // When the first of the arbiter's certificates expires, in Unix milliseconds, or 0 if unknown.

@@ -70,7 +70,6 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
   // only when it has these shorter times.
   const bool awaits_times =
       record::home_of(status.homes, record::default_home).times.are_defaults &&
-      pairing.peer_version >= record::region_times_version &&
       pairing.times.silence_ms != record::arbiter_silence_ms;
   if (awaits_times && !status.is_primary()) return Fault{Cause::not_enrolled};
   return std::nullopt;

@@ -1,7 +1,4 @@
 mainstay_library(remote
   SOURCES curl_handle.cpp sftp.cpp ssh_keys.cpp
   DEPENDS mainstay_base
-  PRIVATE_DEPENDS mainstay_config mainstay_sys OpenSSL::Crypto PkgConfig::CURL)
-
-# The released name of this library.
-mainstay_library(files DEPENDS mainstay_remote)
+  PRIVATE_DEPENDS mainstay_config mainstay_sys mainstay_tls PkgConfig::CURL)

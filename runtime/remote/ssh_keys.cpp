@@ -7,12 +7,11 @@
 #include <vector>
 
 #include <fnmatch.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/base64.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace mainstay::remote {
 
@@ -45,15 +44,8 @@ std::vector<std::string_view> split_at(std::string_view text, std::string_view s
 bool matches_hash(std::string_view hashed, const std::string& name) {
   const std::vector<std::string_view> parts = split_at(hashed, "|");
   if (parts.size() != 3) return false;
-  const std::string salt = bytes_of_base64(parts[1]);
-  std::string hash(EVP_MAX_MD_SIZE, '\0');
-  unsigned size = 0;
-  if (HMAC(EVP_sha1(), salt.data(), static_cast<int>(salt.size()),
-           reinterpret_cast<const unsigned char*>(name.data()), name.size(),
-           reinterpret_cast<unsigned char*>(hash.data()), &size) == nullptr)
-    return false;
-  hash.resize(size);
-  return hash == bytes_of_base64(parts[2]);
+  const std::string hash = tls::hmac_sha1(bytes_of_base64(parts[1]), name);
+  return !hash.empty() && hash == bytes_of_base64(parts[2]);
 }
 
 // Only '*' and '?' are special in the patterns of known_hosts.

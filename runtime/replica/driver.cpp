@@ -128,9 +128,8 @@ void Driver::receive(NodeId from, wire::Body body) {
     administer(from, *admin);
   else if (const auto* joiner = std::get_if<wire::JoinRequest>(&body))
     join(from, joiner->member);
-  else if (const auto* clock = std::get_if<wire::ClockReport>(&body))
-    // Releases before 0.6.0, which report less often, send 0 in `sent_micros`.
-    reach_.heard(from, clock->sent_micros == 0);
+  else if (std::holds_alternative<wire::ClockReport>(body))
+    reach_.heard(from);
 }
 
 // Queues a batch of writes for the next log entry, or sends a rejection to its sender. The batch is
@@ -335,7 +334,7 @@ void Driver::run(std::uint64_t wall_millis, const record::TimeProof& proof) {
   if (core_->role() != CoreRole::leader) refuse_all(Errc::not_leader);
   if (!admin_.empty() || draining_) deferral_.suspend();
   apply_held();
-  give_first_version();
+  raise_version();
   propose_waiting(wall_millis, proof);
   advance_idle_time(wall_millis, proof);
   while (core_->has_ready()) {
@@ -397,7 +396,7 @@ void Driver::take_committed(std::vector<Entry> entries) {
     if (entry.kind != EntryKind::batch) deferral_.suspend();
     if (entry.kind != EntryKind::noop && entry.kind != EntryKind::check)
       changed_since_check_ = true;
-    if (entry.kind == EntryKind::version) founding_ticks_ = 0;
+    if (entry.kind == EntryKind::version) note_version_entry(entry);
   }
   std::move(entries.begin(), entries.end(), std::back_inserter(held_));
   apply_held();
@@ -468,7 +467,7 @@ bool Driver::may_propose() const {
   return !proposals_.empty() && core_->role() == CoreRole::leader &&
          in_flight_.size() < options_.persists_in_flight_max &&
          (batching_until_ == 0 || proposals_.bytes() >= options_.gathered_bytes_max) &&
-         log_has_room();
+         version_ >= options_.version_floor && log_has_room();
 }
 
 void Driver::propose_waiting(std::uint64_t wall_millis, const record::TimeProof& proof) {

@@ -83,6 +83,8 @@ struct DriverOptions {
   record::ClusterVersion version_max = record::newest_version();
   // The version that a new cluster starts with, if all members support it.
   record::ClusterVersion first_version = 1;
+  // A leader raises a lower cluster version to this one, and proposes no writes until then.
+  record::ClusterVersion version_floor = 1;
   std::string release;  // This node's release.
   // Returns whether a rolling upgrade is in progress. An empty function means never.
   std::function<bool()> upgrading;
@@ -154,6 +156,7 @@ class Driver {
 
   // --- status and diagnostics ---
   View view() const;
+  record::ClusterVersion version() const { return version_; }
   bool suspect() const { return suspect_ticks_ > 0; }
   bool damaged() const { return damaged_; }
   bool holds_lost_writes() const { return !lost_writes_.empty(); }
@@ -222,11 +225,15 @@ class Driver {
   // Declares this node's data intact, so that it is neither damaged nor suspect.
   void trust();
   std::vector<NodeId> responsive_nodes(const consensus::Status& status) const;
-  // Defined in driver_version.cpp. request_version() checks an operator's request, and
-  // change_version() proposes the entry. give_first_version() does so for a new cluster.
+  // Defined in driver_version.cpp. request_version() handles an operator's request, and
+  // raise_version() makes the changes that need none. change_version() requires that all members
+  // are ready for the change, whereas propose_version() checks nothing.
+  bool knows_version() const;
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
-  void give_first_version();
+  Result<consensus::Index> propose_version(record::ClusterVersion to);
+  void raise_version();
+  void note_version_entry(const consensus::Entry& entry);
   // Defined in driver_admin.cpp. A result of nullopt means that the outcome is not known yet.
   static std::optional<Result<void>> result_of_transfer(const AdminWait& wait,
                                                         const consensus::Status& status);

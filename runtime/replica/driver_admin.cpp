@@ -100,8 +100,7 @@ std::optional<Result<void>> Driver::result_of_change(const AdminWait& wait,
   if (status.term == wait.term && reached >= wait.index) {
     if (wait.version == 0 || wait.version == version_) return Result<void>{};
     return fail(Errc::conflict,
-                "the cluster version was not changed, because the cluster was paired with another "
-                "region or its retention window was changed in the meantime");
+                "the cluster version was changed by another request in the meantime");
   }
   if (status.term == wait.term && status.role == CoreRole::leader) return std::nullopt;
   return fail(Errc::not_leader,

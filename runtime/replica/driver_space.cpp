@@ -50,8 +50,7 @@ bool Driver::admit(const consensus::Message& message) {
 // therefore postponed for a few ticks if writes have just been proposed.
 bool Driver::postpones_check() {
   constexpr std::uint32_t postponed_ticks_max = 3;
-  const bool postpones = std::exchange(has_proposed_, false) &&
-                         version_ >= record::spread_expiry_version &&
+  const bool postpones = std::exchange(has_proposed_, false) && version_ >= record::version_floor &&
                          postponed_ticks_ < postponed_ticks_max;
   postponed_ticks_ = postpones ? postponed_ticks_ + 1 : 0;
   return postpones;
@@ -63,7 +62,7 @@ bool Driver::postpones_check() {
 // restart nor a clock jump therefore causes an entry.
 void Driver::advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof) {
   last_entry_millis_ = std::min(last_entry_millis_, wall_millis);
-  if (version_ < record::spread_expiry_version || !proof.confirmed ||
+  if (version_ < record::version_floor || !proof.confirmed ||
       core_->role() != consensus::CoreRole::leader ||
       wall_millis < std::max(last_entry_millis_, proof.steady_since) + record::idle_time_entry_ms)
     return;

@@ -6,14 +6,9 @@
 // For example, if the clocks of three voters show 10:00, 10:01 and 15:00, the range is only the
 // median, 10:01. If the clock at 10:01 is unknown, the range is 10:00 to 15:00, and a confirmed
 // cluster time within that range stays as it is.
-//
-// Two similar fields matter only before cluster version 3. `held_` is a large jump of the clocks
-// that the cluster time does not follow. `held_back_` is how far the time in the leader's entries
-// lags behind the cluster time.
 #include "runtime/replica/majority_clock.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -27,12 +22,9 @@ using std::chrono::abs;
 using std::chrono::duration_cast;
 
 constexpr Millis clock_tolerance{record::time_tolerance_ms};
-// Before cluster version 3, the cluster time ignores a jump of the clocks that exceeds this.
-constexpr Millis unfollowed_jump_min{record::time_gap_ms_min};
 // A peer's report of its clock is usually delayed by less than this.
 constexpr Millis report_delay_max{500};
-// A peer's clock is ignored once its last report is older than this. Release 0.5 reports its clock
-// only every five seconds.
+// A peer's clock is ignored once its last report is older than this.
 constexpr Millis report_age_max{15'000};
 // Within this distance of the majority, a node uses its own clock, which it can read exactly.
 constexpr Millis own_clock_distance_max{1'000};
@@ -111,24 +103,6 @@ void MajorityClock::update(const std::vector<NodeId>& voters, const StoredTime& 
   stored_ = stored;
   own_ = offset_of(duration_cast<Micros>(own.time_since_epoch()), now);
   follow_majority(voters, now);
-  limit_step(now);
-}
-
-// Computes `held_back_`, by which this leader dates its log entries earlier than the cluster time.
-// Before cluster version 3, rows expire as soon as an entry's time is past their retention. A node
-// cannot distinguish a long outage from wrong clocks, so the entries' time catches up with the
-// clocks only gradually.
-void MajorityClock::limit_step(MonotonicTime now) {
-  const std::uint64_t millis = millis_at(offset_.value_or(own_), now);
-  const std::uint64_t allowed = bound_.bounded(millis, stored_.millis, leads_, now);
-  const bool limits = leads_ && offset_ && !stored_.survives_jumps;
-  const Millis before = std::exchange(held_back_, Millis{limits ? millis - allowed : 0});
-  if (!leads_ || !stored_.survives_jumps || before <= clock_tolerance) return;
-  // The cluster version was raised, so entries are no longer dated earlier than the cluster time.
-  // Their time therefore jumps forward by `before`.
-  steady_since_ = jumped_at_ = now;
-  jump_ = before;
-  clocks_jumped_ = false;
 }
 
 void MajorityClock::follow_majority(const std::vector<NodeId>& voters, MonotonicTime now) {
@@ -171,18 +145,11 @@ Micros MajorityClock::guess(const std::vector<Micros>& clocks, Micros low, Micro
   return possible == clocks.end() ? high : std::min(*possible, high);
 }
 
-// Sets the cluster time to `offset`, and records the change if it is a jump. Before cluster version
-// 3, a large jump could make data expire early. The time is then left unchanged, and the jump is
-// stored in `held_`.
 void MajorityClock::follow(Micros offset, MonotonicTime now) {
   const Micros step = offset_ ? offset - *offset_ : Micros{};
-  const bool holds = confirmed_ && !stored_.survives_jumps && abs(step) > unfollowed_jump_min;
-  held_ = holds ? step : Micros{};
-  if (holds) return;
   if (!offset_ || abs(step) > clock_tolerance) steady_since_ = now;
   if (confirmed_ && abs(step) > clock_tolerance) {
     jump_ = step;
-    clocks_jumped_ = true;
     jumped_at_ = now;
   }
   offset_ = offset;
@@ -198,10 +165,6 @@ EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
     const std::uint64_t unchanged = stored_.millis != 0 ? stored_.millis : millis_at(own_, now);
     return {unchanged, {.steady_since = unchanged}};
   }
-  if (held_back_ != Millis{0}) {
-    const std::uint64_t limited = millis_at(*offset_ - held_back_, now);
-    return {limited, {.steady_since = limited}};
-  }
   // The proof tells the state machine since when the time has advanced steadily, and to which time
   // it last jumped forward. `undoes_jump` is true if the clocks have gone back into a period that
   // the cluster time had skipped.
@@ -216,14 +179,12 @@ EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
 
 ClockStatus MajorityClock::status(MonotonicTime now) const {
   if (!offset_) return {};
-  const bool holds = held_ != Micros{};
-  const bool shows_jump = clocks_jumped_ && now - jumped_at_ < jump_shown_for;
-  const Micros recent_jump = shows_jump ? jump_ : Micros{};
+  const Micros recent_jump = now - jumped_at_ < jump_shown_for ? jump_ : Micros{};
   const std::uint64_t millis = millis_at(*offset_, now);
   return {.millis = millis,
-          .confirmed = confirmed_ && !holds,
+          .confirmed = confirmed_,
           .difference_ms = duration_cast<Millis>(own_ - *offset_).count(),
-          .jump_ms = duration_cast<Millis>(holds ? held_ : recent_jump).count(),
+          .jump_ms = duration_cast<Millis>(recent_jump).count(),
           .stored_ahead_ms = stored_.millis - std::min(stored_.millis, millis)};
 }
 

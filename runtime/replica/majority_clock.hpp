@@ -12,7 +12,6 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/record/state.hpp"
-#include "runtime/replica/wall_bound.hpp"
 
 namespace mainstay::replica {
 
@@ -25,13 +24,8 @@ struct StoredTime {
   std::uint64_t gap_until = 0;
   // The revision of the last `mainstay time reset`, which acknowledges earlier jumps.
   record::Revision reset = 0;
-  // Whether the cluster version protects retention against a clock jump. If not, the cluster time
-  // does not follow jumps, and the first write after a start is dated at most an hour after the
-  // previous write (WallBound).
-  bool survives_jumps = false;
 };
 
-// Reads all fields except `survives_jumps`.
 StoredTime stored_time_of(const record::StateReader& view);
 
 // The time of a log entry.
@@ -47,7 +41,6 @@ class MajorityClock {
   // Records a peer's report of its wall clock. Any value is safe to pass.
   void report(NodeId peer, std::uint64_t wall_millis, MonotonicTime now);
   void forget(NodeId peer) { peers_.erase(peer); }
-  void set_leading(bool leads) { leads_ = leads; }
 
   // Compares the clocks again. Call it at every tick, and before the functions below.
   void update(const std::vector<NodeId>& voters, const StoredTime& stored, WallTime own,
@@ -60,10 +53,6 @@ class MajorityClock {
   // known.
   std::optional<Micros> offset() const { return offset_; }
   ClockStatus status(MonotonicTime now) const;
-  // Returns how much earlier than the cluster time this leader dates its entries. Before cluster
-  // version 3, the entries' time may advance only gradually (WallBound), so it lags after every
-  // long outage. That is no sign of a wrong clock, so status() omits it.
-  Millis held_back() const { return held_back_; }
 
  private:
   // Each clock is stored as its offset from this node's monotonic clock, which never jumps.
@@ -80,16 +69,12 @@ class MajorityClock {
   // Finds the range of times that a quorum of the voters' clocks supports, and moves the cluster
   // time into that range.
   void follow_majority(const std::vector<NodeId>& voters, MonotonicTime now);
-  // Updates `held_back_`, the amount by which this leader dates its entries earlier than the
-  // cluster time.
-  void limit_step(MonotonicTime now);
   std::vector<Micros> readings(const std::vector<NodeId>& voters, MonotonicTime now) const;
   // Returns `expected` clamped to the range from `low` to `high`, or a real clock near that value.
   Micros closest_to(Micros expected, Micros low, Micros high) const;
   // Picks a time while no majority of the clocks has agreed since this process started.
   Micros guess(const std::vector<Micros>& clocks, Micros low, Micros high, MonotonicTime now) const;
-  // Sets the cluster time. Before cluster version 3, it ignores a large jump, which could make data
-  // expire early.
+  // Sets the cluster time to `offset`, and records the change if it is a jump.
   void follow(Micros offset, MonotonicTime now);
 
   const NodeId self_;
@@ -100,16 +85,8 @@ class MajorityClock {
   std::optional<Micros> offset_;
   // True if a majority has agreed at least once since the process started.
   bool confirmed_ = false;
-  Micros held_{};  // The size of a clock jump that is not being followed.
-  Micros jump_{};  // The size of the last jump that was followed.
-  // True if `jump_` was a jump of the clocks. False if only the time in log entries jumped, because
-  // the leader stopped dating them earlier than the cluster time (see held_back()).
-  bool clocks_jumped_ = false;
+  Micros jump_{};  // The size of the last jump of the clocks, or 0.
   MonotonicTime jumped_at_{};
-  // Limits how fast the time in log entries may advance before cluster version 3.
-  WallBound bound_;
-  bool leads_ = false;
-  Millis held_back_{};
   std::uint64_t term_ = 0;
   MonotonicTime steady_since_{};  // The last jump of the time, or the start of the term.
 };

@@ -16,14 +16,9 @@ namespace mainstay::replica {
 class Reach {
  public:
   static constexpr std::uint32_t silence_ticks_max = 2'000 / limits::tick_ms;
-  // Release 0.5 reports only every five seconds.
-  static constexpr std::uint32_t old_release_silence_ticks_max = 6'000 / limits::tick_ms;
 
   // Records a clock report from `peer`.
-  void heard(NodeId peer, bool runs_old_release = false) {
-    counts_until_[peer] =
-        now_ + (runs_old_release ? old_release_silence_ticks_max : silence_ticks_max);
-  }
+  void heard(NodeId peer) { counts_until_[peer] = now_ + silence_ticks_max; }
   void lost(NodeId peer) { counts_until_.erase(peer); }
   void tick(std::uint32_t periods) { now_ += periods; }
 

@@ -28,8 +28,8 @@ struct Participation {
   // start time.
   MonotonicTime current_as_of{};
   // The number of all voters, and the number of voters that take part, as the leader reported them.
-  // A voter takes part if it is connected, caught up and not draining. `voters` is 0 if there is no
-  // leader, or if the leader runs a release before 0.6.0.
+  // A voter takes part if it is connected, caught up and not draining. `voters` is 0 until a leader
+  // has reported it.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
   bool takes_part = false;

@@ -195,23 +195,13 @@ bool PendingOperations::hold(OperationId id, Operation& operation) {
 
 // Handles a batch that the leader has rejected for lack of disk space. An operation fails if it
 // needs space and was sent only in this batch. The other operations are sent again.
-//
-// Two rules define which commands need space. needs_space() exempts the writes of Mainstay's
-// control and status rows. needed_space_before_0_7(), the rule of leaders before release 0.7.0,
-// does not exempt them. If no operation in the rejected batch needs space under the first rule, the
-// leader must be using the second rule. The control and status writes must then fail too. If they
-// were sent again, the deletes in the same batch would never be accepted.
 void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t sequence) {
-  const bool is_older_leader = std::ranges::all_of(flight.operations, [this](OperationId id) {
-    const auto at = operations_.find(id);
-    return at != operations_.end() && !record::needs_space(at->second.command);
-  });
   for (const OperationId id : flight.operations) {
     const auto at = operations_.find(id);
     if (at == operations_.end() || at->second.flight != sequence) continue;
     Operation& operation = at->second;
-    if (operation.flights != 1 || !record::needed_space_before_0_7(operation.command)) continue;
-    if (is_older_leader || record::needs_space(operation.command))
+    if (operation.flights != 1) continue;
+    if (record::needs_space(operation.command))
       finish(id, fail(Errc::storage_full, disk_full_text));
     else
       operation.flights = 0;  // The write is in no log, so its next rejection is also definite.

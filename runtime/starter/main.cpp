@@ -10,9 +10,7 @@
 
 #include "runtime/base/journal.hpp"
 #include "runtime/config/command_line.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/sys/directory_lock.hpp"
-#include "runtime/sys/ipv6.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/sys/service_manager.hpp"
 #include "runtime/upgrade/installation.hpp"
@@ -20,9 +18,6 @@
 namespace {
 
 using namespace mainstay;
-
-// Earlier releases do not notify systemd, and cannot listen on [::] on a host without IPv6.
-constexpr const char* first_notifying_release = "0.6.0";
 
 void report(LogLevel level, const std::string& text) {
   print_to_stderr(level, "mainstayd: " + text + "\n");
@@ -74,27 +69,6 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
   return release;
 }
 
-// Replaces the IPv6 wildcard address [::], which the container image sets in these variables, with
-// 0.0.0.0.
-void listen_on_ipv4_only() {
-  constexpr std::string_view everywhere = "[::]";
-  for (const char* variable : {"MAINSTAY_API_LISTEN", "MAINSTAY_PEER_LISTEN"})
-    if (const char* value = std::getenv(variable);
-        value != nullptr && std::string_view{value}.starts_with(everywhere))
-      ::setenv(variable, ("0.0.0.0" + std::string{value + everywhere.size()}).c_str(), 1);
-}
-
-// Lets a release before 0.6.0 run under the current systemd unit and in the current image. It
-// avoids IPv6 if the host has none, and notifies systemd in place of the release once the API port
-// is open.
-void support_earlier_release(const config::Invocation& asked) {
-  if (!sys::has_ipv6_address()) listen_on_ipv4_only();
-  const auto api = config::parse_endpoint(asked.loaded.config.api_listen);
-  const std::uint16_t port = asked.run && api ? api->port : 0;
-  if (const auto watching = sys::notify_started_when_listening(port); !watching)
-    report(LogLevel::error, to_string(watching.error()));
-}
-
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -122,8 +96,6 @@ int main(int argc, char** argv) {
         asked.check || asked.rehearse || (!kept.trial.empty() && is_in_use(asked.data_directory));
     release = starts_no_node ? upgrade::next_start(kept, installed, "")
                              : choose(releases, installed, file, arguments);
-    if (!starts_no_node && upgrade::is_older(release, first_notifying_release))
-      support_earlier_release(asked);
   }
   ::setenv(upgrade::starter_variable, starter.c_str(), 1);
   ::setenv(upgrade::releases_variable, releases.c_str(), 1);

@@ -41,11 +41,6 @@ inline Hash128 get_hash(const char* in) {
   return {get_little<std::uint64_t>(in), get_little<std::uint64_t>(in + 8)};
 }
 
-inline void append_big(std::string& out, std::uint64_t value) {
-  for (int shift = 56; shift >= 0; shift -= 8)
-    out.push_back(static_cast<char>(value >> shift & 0xff));
-}
-
 inline std::uint64_t get_big(std::string_view in) {
   std::uint64_t value = 0;
   for (std::size_t i = 0; i < 8; ++i) value = value << 8 | static_cast<unsigned char>(in[i]);

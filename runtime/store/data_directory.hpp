@@ -11,7 +11,6 @@ namespace mainstay::store {
 
 // The subdirectory in which a node keeps the data that it has discarded, for later inspection.
 inline constexpr const char* evidence_name = "evidence";
-using sys::lock_name;  // Programs written for release 0.5.0 expect this name here.
 // This file exists while a restore is writing (row_import.hpp). It marks the directory as
 // incomplete.
 inline constexpr const char* restoring_name = "restoring";

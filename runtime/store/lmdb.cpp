@@ -211,7 +211,6 @@ Result<std::optional<std::string_view>> Txn::get(MDB_dbi table, std::string_view
 }
 
 Result<void> Txn::put(MDB_dbi table, std::string_view key, std::string_view value, unsigned flags) {
-  announce(table, key);
   MDB_val key_value = to_val(key);
   MDB_val data = to_val(value);
   if (const int code = mdb_put(txn_, table, &key_value, &data, flags); code != 0)
@@ -220,7 +219,6 @@ Result<void> Txn::put(MDB_dbi table, std::string_view key, std::string_view valu
 }
 
 Result<void> Txn::erase(MDB_dbi table, std::string_view key) {
-  announce(table, key);
   MDB_val key_value = to_val(key);
   const int code = mdb_del(txn_, table, &key_value, nullptr);
   if (code != 0 && code != MDB_NOTFOUND) return Failure{error(code, "erase")};
@@ -251,17 +249,12 @@ Result<std::optional<Cursor::Row>> Cursor::move(std::string_view key, MDB_cursor
 }
 
 Result<void> Cursor::erase() {
-  if (!txn_->observers_.empty()) {
-    TRY_ASSIGN(const auto row, move({}, MDB_GET_CURRENT));
-    if (row) txn_->announce(mdb_cursor_dbi(cursor_), row->key);
-  }
   if (const int code = mdb_cursor_del(cursor_, 0); code != 0)
     return Failure{txn_->error(code, "erase")};
   return {};
 }
 
 Result<void> Cursor::append(std::string_view key, std::string_view value) {
-  txn_->announce(mdb_cursor_dbi(cursor_), key);
   MDB_val at = to_val(key);
   MDB_val data = to_val(value);
   if (const int code = mdb_cursor_put(cursor_, &at, &data, MDB_APPEND); code != 0)

@@ -5,12 +5,10 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include <lmdb.h>
 
@@ -106,10 +104,6 @@ class Txn {
   // Erases a row. A missing key is not an error.
   Result<void> erase(MDB_dbi table, std::string_view key);
   Result<std::uint64_t> count(MDB_dbi table) const;
-  // Each observer is called before each write of a row, including writes through a cursor. An
-  // observer may read from the transaction. Moving the transaction does not transfer its observers.
-  using Observer = std::function<void(MDB_dbi table, std::string_view key)>;
-  void before_write(Observer observer) { observers_.push_back(std::move(observer)); }
   Error error(int code, std::string_view action) const {
     return error_of(code, action, env_->directory());
   }
@@ -117,14 +111,8 @@ class Txn {
  private:
   friend class Cursor;
 
-  // Calls the observers for a row that is about to be written.
-  void announce(MDB_dbi table, std::string_view key) const {
-    for (const Observer& observer : observers_) observer(table, key);
-  }
-
   MDB_txn* txn_ = nullptr;
   const Env* env_ = nullptr;
-  std::vector<Observer> observers_;
 };
 
 // A cursor of a write transaction must be destroyed before that transaction commits.

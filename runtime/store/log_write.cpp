@@ -281,9 +281,9 @@ Result<Index> LogStore::Impl::compact(Index to) {
   TRY(commit(txn));
   position.start = start.index;
   position.start_chain = start.chain;
-  // Release 0.5.0 cannot read an entry that changes the cluster version. Once compaction has
-  // removed the last such entry, the node may report that 0.5.0 can open its data. The checkpoint
-  // makes the removal durable, so that a crash cannot bring the entry back.
+  // A release stops at an entry that changes to a cluster version that it does not support. Once
+  // compaction has removed the last change, the node may report that the previous release can open
+  // its data. The checkpoint makes the removal durable, so that a crash cannot bring it back.
   const Index version_changed = cache.version_changed();
   if (version_changed > cache.start().index && version_changed <= to) TRY(checkpoint());
   const std::lock_guard guard{mutex};

@@ -255,7 +255,7 @@ RecordStore& NodeStore::records() {
 // Normally, the rows determine the needed version. The exception is a log that still holds an entry
 // that changed the cluster version. The log's entries and the snapshot may then have any version
 // that this release supports, so the newest of those (`known`) is needed. That result is at least
-// 2, because release 0.5.0 supports only version 1 and cannot even decode such an entry.
+// 2, because a release that supports only version 1 cannot decode such an entry.
 record::ClusterVersion NodeStore::needed_version() const {
   const record::ClusterVersion rows = impl_->records->newest_row_version();
   const record::ClusterVersion known = record::newest_version(impl_->options.apply.forms);

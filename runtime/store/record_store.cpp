@@ -234,7 +234,7 @@ Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const 
   // version. Releases with cluster version 3 did not check that here, and all releases must apply
   // an entry in the same way. The check therefore applies only to changes from later versions.
   if (change.from > record::retention_setting_version &&
-      !record::check_retention_allows(writer, change.to))
+      !record::retention_allows(writer, change.to))
     return {};
   const record::ClusterVersion known = record::newest_version(options.apply.forms);
   if (change.to > known)

@@ -57,8 +57,7 @@ struct ApplyResult {
 // Selects when applied rows are written from memory to LMDB. Readers see the rows at once in either
 // case. An LMDB commit copies every page that it touches, so flushing many entries together costs
 // far less.
-enum class Flush : std::uint8_t { at_once, later, when_read = later };
-using Visibility = Flush;  // This alias and `when_read` keep code for earlier releases compiling.
+enum class Flush : std::uint8_t { at_once, later };
 
 class RecordStore {
  public:
@@ -73,12 +72,6 @@ class RecordStore {
   Result<ApplyResult> apply(std::span<const consensus::Entry> entries, Flush when = Flush::at_once);
   // Writes all applied rows to LMDB, without a checkpoint. Same thread as apply().
   Result<void> flush();
-  // This was the name of flush() in earlier releases.
-  Result<void> make_visible() { return flush(); }
-  void on_awaited(const std::function<void()>&) {
-    // Does nothing, and exists only for code that was written for earlier releases. Readers see
-    // applied rows without it.
-  }
 
   // version() returns the cluster version in force. newest_row_version() returns the highest
   // version whose format any row may have. The two can differ while rows are being converted. Both

@@ -18,6 +18,7 @@
 // history is therefore read backwards, from its current version or from a version kept by key.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>

@@ -205,7 +205,8 @@ void clear_rehearsal(const std::filesystem::path& data_directory) {
         removed.error().message);
 }
 
-Result<record::Counters> rehearse(StoreOptions options, Random& random) {
+Result<record::Counters> rehearse(StoreOptions options, Random& random,
+                                  record::ClusterVersion lowest) {
   options.directory /= rehearsal_name;
   options.starts_over = false;
   options.fatal = throw_damage();
@@ -218,6 +219,13 @@ Result<record::Counters> rehearse(StoreOptions options, Random& random) {
   return or_damage([&]() -> Result<record::Counters> {
     TRY_ASSIGN(const auto copy, NodeStore::open(options, random));
     TRY(apply_whole_log(*copy));
+    // The first leader of this release would raise the version, which rules out a rollback.
+    if (const record::ClusterVersion version = copy->records().version(); version < lowest)
+      return fail(Errc::conflict,
+                  fmt::format("the cluster has version {}, but this release needs version {} or "
+                              "later. Run `mainstay upgrade finalize`, and then start the upgrade "
+                              "again",
+                              version, lowest));
     TRY_ASSIGN(const record::Counters end, counters_in(copy->records()));
     TRY(go_up_and_down(copy->records(), record::newest_version(options.apply.forms)));
     return end;

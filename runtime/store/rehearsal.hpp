@@ -28,7 +28,9 @@ void clear_rehearsal(const std::filesystem::path& data_directory);
 // newest cluster version and back. Returns the counters after the last log entry. Fails with
 // `not_found` if there is no copy, with `corrupt` if the round trip changed the rows, or with an
 // error of NodeStore::open().
-Result<record::Counters> rehearse(StoreOptions options, Random& random);
+// It fails with `conflict` if the copy has a cluster version below `lowest`.
+Result<record::Counters> rehearse(StoreOptions options, Random& random,
+                                  record::ClusterVersion lowest = record::version_floor);
 
 // Returns the line that the tested release prints as its result. The running release searches the
 // output for this line, so its format must never change.

@@ -7,7 +7,4 @@ namespace mainstay::sys {
 // instead.
 bool has_ipv6_sockets();
 
-// Returns true if the host has an IPv6 address other than the loopback address.
-bool has_ipv6_address();
-
 }  // namespace mainstay::sys

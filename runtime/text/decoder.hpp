@@ -91,8 +91,3 @@ class Decoder {
 };
 
 }  // namespace mainstay::text
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::text {
-using Said = EncodingHints;
-}  // namespace mainstay::text

@@ -204,8 +204,3 @@ std::string table_line(const std::vector<std::string>& fields, char separator = 
                        std::string_view end = "\r\n", char quote = '"');
 
 }  // namespace mainstay::text
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::text {
-using NumberLook = NumberDisplay;
-}  // namespace mainstay::text

@@ -21,8 +21,3 @@ void name_ca_setting(SSL_CTX& context, std::string& setting);
 int note_distrust(int trusted, X509_STORE_CTX* check);
 
 }  // namespace mainstay::tls
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::tls {
-inline constexpr auto& tell_distrust = capture_distrust;
-}  // namespace mainstay::tls

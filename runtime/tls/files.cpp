@@ -1,13 +1,13 @@
 #include "runtime/tls/files.hpp"
 
 #include <algorithm>
-#include <ctime>
 #include <vector>
 
 #include <openssl/x509err.h>
 #include <sys/stat.h>
 
 #include "runtime/base/log.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::tls {
@@ -133,13 +133,7 @@ void log_renewal(const std::string& what, WallTime expires, const std::string& e
     log_error("tls", "cannot reload {}, so the previous certificate stays in use: {}", what, error);
     return;
   }
-  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(expires.time_since_epoch());
-  const std::time_t at = seconds.count();
-  std::tm parts{};
-  gmtime_r(&at, &parts);
-  char text[32] = {};
-  std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%SZ", &parts);
-  log_info("tls", "reloaded {}, which is valid until {}", what, text);
+  log_info("tls", "reloaded {}, which is valid until {}", what, utc_text(expires, "%F %TZ"));
 }
 
 }  // namespace mainstay::tls

@@ -50,7 +50,7 @@ mainstay_library(tool
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture
-                  mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers mainstay_actors_adapters_http
+                  mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers
                   mainstay_actor_engine mainstay_actors_service_host CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
 target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}"
                            MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}" MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")

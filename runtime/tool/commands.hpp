@@ -163,10 +163,3 @@ void add_help_commands(CLI::App& app, Run& run);  // help, version
 void add_completion_commands(CLI::App& app, Run& run);
 
 }  // namespace mainstay::tool
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::tool {
-inline constexpr auto& tell_notice = print_notice;
-inline constexpr auto& tell_plan = print_plan;
-inline constexpr auto& tell_problem = print_problem;
-}  // namespace mainstay::tool

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <concepts>
-#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -14,17 +13,9 @@ namespace mainstay::tool {
 // Parses the response body. Fails with `internal` if it is not a JSON object.
 Result<json::Value> object_of(const http::Reply& reply);
 
-// Parses a field such as "2026-11-22T22:47:05.123Z" as Unix seconds. Returns 0 if the field is
-// missing or has another format.
-std::int64_t time_at(const json::Value& object, std::string_view name);
-
 // Formats a value for a table cell. A string stays unchanged, a missing or null value becomes "-",
 // and any other value becomes JSON.
 std::string cell_of(const json::Value* value);
-
-// Returns true if this state, as reported by GET /v1/cluster, means that a node's internal actor is
-// not working.
-bool is_trouble(std::string_view actor_state);
 
 // Shorthands for building JSON values.
 inline json::Value number(std::integral auto value) {

@@ -53,8 +53,3 @@ class Evidence {
 };
 
 }  // namespace mainstay::torture
-
-// Old names that remain for compatibility with earlier releases.
-namespace mainstay::torture {
-inline constexpr auto& findings_told_max = findings_kept_max;
-}  // namespace mainstay::torture

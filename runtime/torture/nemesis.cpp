@@ -12,7 +12,8 @@
 // faults to inject.
 //
 // A run may use two releases. The "other" release is the earlier one. It may be unable to read data
-// of a cluster version above 1, so the nodes in `later_data_` never start with it.
+// of a cluster version above record::version_floor, so the nodes in `later_data_` never start with
+// it.
 #include "runtime/torture/nemesis.hpp"
 
 #include <algorithm>
@@ -24,6 +25,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 
+#include "runtime/record/versions/version.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/recovery.hpp"
 #include "runtime/torture/time_probe.hpp"
@@ -231,7 +233,7 @@ bool Nemesis::all_voters() {
 std::string Nemesis::obstacle(const Fault& fault) const {
   const Abilities& abilities = lab_.abilities();
   if (options_.two_programs && needs_one_release(fault.kind))
-    return "earlier releases do not survive this fault";
+    return "a run with two releases does not use this fault";
   switch (need_of(fault.kind)) {
     case Need::nothing:
       return {};
@@ -340,8 +342,8 @@ void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
   Process* process = lab_.process(node);
   if (process == nullptr) return;
   // `later_data_` lists the nodes whose data may be too new for the earlier release. The node's
-  // stored cluster version is read before the node stops. If it is 1 and the node exits cleanly,
-  // the node leaves that set, and may restart with the earlier release.
+  // stored cluster version is read before the node stops. If it is the floor and the node exits
+  // cleanly, the node leaves that set, and may restart with the earlier release.
   const auto seen = later_data_.contains(node) ? view(node) : std::nullopt;
   const auto began = sys::monotonic_now();
   process->signal(SIGTERM);
@@ -353,7 +355,7 @@ void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
     evidence_.wrong(check::ends,
                     fmt::format("node {} did not exit cleanly after a drain (exit code: {})", node,
                                 code ? std::to_string(*code) : "none, still running"));
-  else if (seen && number_at(*seen, "cluster_version_stored") == 1)
+  else if (seen && number_at(*seen, "cluster_version_stored") == record::version_floor)
     later_data_.erase(node);
   lab_.kill(node);
   start(node);
@@ -423,8 +425,7 @@ std::uint64_t Nemesis::newest_version() {
   std::uint64_t newest = std::numeric_limits<std::uint64_t>::max();
   for (const json::Value& member : members->items()) {
     if (!flag_at(member, "connected")) return 0;
-    // Release 0.5.0 does not report this field, and supports only version 1.
-    newest = std::min(newest, std::max<std::uint64_t>(1, number_at(member, "cluster_version_max")));
+    newest = std::min(newest, number_at(member, "cluster_version_max"));
   }
   return newest;
 }
@@ -442,7 +443,7 @@ bool Nemesis::all_have(std::uint64_t version) {
 bool Nemesis::go_to_version(std::uint64_t to) {
   const Ask ask{http::Method::post,
                 "/v1/cluster/version",
-                to == 1 ? R"({"to":1,"accept_loss":true})" : fmt::format(R"({{"to":{}}})", to),
+                fmt::format(R"({{"to":{},"accept_loss":{}}})", to, to == record::version_floor),
                 {},
                 {{"Content-Type", "application/json"}}};
   std::string last_body;
@@ -473,25 +474,26 @@ void Nemesis::finalize(InjectedFault& struck) {
   if (!drain_in_turn(earlier, struck)) return;
   std::uint64_t newest = 0;
   wait_until(well_within, [&] { return (newest = newest_version()) != 0 || interrupted_; });
-  if (newest == 1) one_version_ = "both releases support only cluster version 1";
+  if (newest == record::version_floor)
+    one_version_ = fmt::format("both releases support only cluster version {}", newest);
   struck.left_out = one_version_;
   if (!struck.happened()) return;
   for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
   go_to_version(newest);
 }
 
-bool Nemesis::allow_first_release() {
+bool Nemesis::allow_earlier_release() {
   InjectedFault unseen;
   // The leader of a new cluster raises the cluster version by itself, and may not have done so yet.
   // The version is lowered only after that has happened.
   wait_until(well_within, [this] { return all_have(newest_version()) || interrupted_; });
   for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
-  return go_to_version(1) && drain_in_turn(all_nodes(lab_), unseen);
+  return go_to_version(record::version_floor) && drain_in_turn(all_nodes(lab_), unseen);
 }
 
 void Nemesis::downgrade(InjectedFault& struck) {
   struck.node = 0;
-  if (!go_to_version(1)) return;
+  if (!go_to_version(record::version_floor)) return;
   std::vector<std::uint32_t> back;
   for (const std::uint32_t node : all_nodes(lab_))
     if (comes_back_as_other(struck.fault, node)) back.push_back(node);

@@ -103,9 +103,9 @@ class Nemesis {
   // Undoes all faults. Returns true if, within `patience`, all nodes are ready voters that have
   // caught up.
   bool make_well(Millis patience);
-  // Lowers a new cluster to cluster version 1, and restarts its nodes one by one. Any release can
-  // then start on their data. Returns false on failure.
-  bool allow_first_release();
+  // Lowers a new cluster to record::version_floor, and restarts its nodes one by one. The earlier
+  // release can then start on their data. Returns false on failure.
+  bool allow_earlier_release();
   // Returns true if, within `patience`, all nodes report that they are voters and that their state
   // hashes match at the same log index.
   bool agreed(Millis patience);
@@ -149,7 +149,8 @@ class Nemesis {
   void sync_error(InjectedFault& struck);
 
   // Faults that change the cluster version. finalize() moves all nodes to the later release and
-  // raises the version. downgrade() lowers it to 1, and moves some nodes to the other release.
+  // raises the version. downgrade() lowers it to the floor, and moves some nodes to the other
+  // release.
   void finalize(InjectedFault& struck);
   void downgrade(InjectedFault& struck);
   // Requests this cluster version, and waits until all nodes have it. Reports a violation and
@@ -259,8 +260,8 @@ class Nemesis {
   SeededRandom random_;
   std::vector<InjectedFault> struck_;
   std::string one_version_;  // Why the cluster version cannot be changed. It is empty if it can.
-  // The nodes whose data may have a cluster version above 1. The earlier of the two tested releases
-  // cannot start on such data.
+  // The nodes whose data may have a cluster version above the floor. The earlier of the two tested
+  // releases cannot start on such data.
   std::set<std::uint32_t> later_data_;
   // The node that may exit because of an injected disk fault, or 0.
   std::uint32_t faulty_disk_ = 0;
@@ -275,9 +276,4 @@ class Nemesis {
   std::map<std::uint32_t, MonotonicTime> start_again_;
 };
 
-}  // namespace mainstay::torture
-
-// Old names that remain for compatibility with earlier releases.
-namespace mainstay::torture {
-using Struck = InjectedFault;
 }  // namespace mainstay::torture

@@ -42,11 +42,10 @@ enum class FaultKind : std::uint8_t {
   // Only `mainstay upgrade exercise` uses the next three faults. It alternates between `finalize`
   // and `downgrade`.
   finalize,   // Moves all nodes to the later release, and raises the cluster version.
-  downgrade,  // Lowers the cluster version to 1, and moves nodes to the other release.
+  downgrade,  // Lowers the cluster version, and moves nodes to the other release.
   // Drains a node and restarts it with the other release. It is never chosen at random.
   other_release,
-  // `mainstay upgrade exercise` does not use the next five faults, because earlier releases do not
-  // survive them.
+  // `mainstay upgrade exercise` does not use the next five faults.
   clock_jump,  // Sets the clocks of a minority wrong by days or years.
   long_stop,   // Stops all nodes while days of simulated time pass.
   long_idle,   // Pauses all clients while days of simulated time pass.

@@ -14,8 +14,7 @@ bool replicates_to_all(const json::Value& view) {
   const json::Value* members = view.find("members");
   if (json::text_of(view, "role") != "leader" || members == nullptr) return false;
   return std::ranges::all_of(members->items(), [](const json::Value& member) {
-    // Early releases do not report this field.
-    return member.find("takes_part") == nullptr || json::flag_at(member, "takes_part");
+    return json::flag_at(member, "takes_part");
   });
 }
 

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/torture/region_history.hpp"
 
 namespace mainstay::torture {
@@ -33,10 +34,19 @@ json::Value text(const std::string& value) {
   return json::Value::string(value);
 }
 
-json::Value texts(const std::vector<std::string>& values) {
-  json::Array found;
-  for (const std::string& value : values) found.push_back(text(value));
-  return json::Value::array(std::move(found));
+void check_fields(json::Fields& f, Check& checked) {
+  f("name", checked.name);
+  f.write_only("passed", checked.passed());
+  f("looked_at", checked.examined);
+  f("unit", checked.unit);
+  f("wrong", checked.wrong);
+  f("note", checked.note);
+  f("findings", checked.findings);
+}
+
+void gap_fields(json::Fields& f, Gap& gap) {
+  f("from_ms", gap.from);
+  f("lasted_ms", gap.lasted);
 }
 
 // Formats the strength of a fault. A packet loss is stored per mille, and shown as a percentage.
@@ -245,29 +255,13 @@ json::Value verdict_document(const Outcome& outcome) {
       fault.set("slowest_request_ms", number(outcome.effects[i].request));
       fault.set("read_gap_ms", number(outcome.effects[i].read_gap));
       fault.set("errors", number(outcome.effects[i].errors));
-      fault.set("releases", texts(struck.releases));
+      fault.set("releases", json::write(struck.releases));
     } else {
       fault.set("left_out", text(struck.left_out));
     }
     if (!struck.note.empty()) fault.set("note", text(struck.note));
     faults.push_back(std::move(fault));
   }
-  json::Array checks;
-  for (const Check& check : outcome.checks) {
-    json::Array findings;
-    for (const std::string& finding : check.findings) findings.push_back(text(finding));
-    checks.push_back(json::Value::object({{"name", text(check.name)},
-                                          {"passed", json::Value::boolean(check.passed())},
-                                          {"looked_at", number(check.examined)},
-                                          {"unit", text(check.unit)},
-                                          {"wrong", number(check.wrong)},
-                                          {"note", text(check.note)},
-                                          {"findings", json::Value::array(std::move(findings))}}));
-  }
-  json::Array gaps;
-  for (const Gap& gap : outcome.gaps)
-    gaps.push_back(
-        json::Value::object({{"from_ms", number(gap.from)}, {"lasted_ms", number(gap.lasted)}}));
   return json::Value::object(
       {{"passed", json::Value::boolean(outcome.passed())},
        {"verdict", text(std::string{word_of(outcome)})},
@@ -288,11 +282,11 @@ json::Value verdict_document(const Outcome& outcome) {
        {"max_us", number(static_cast<std::uint64_t>(outcome.latency.max().count()))},
        {"longest_gap_ms", number(outcome.longest_gap)},
        {"faults_without_time", number(std::uint64_t{outcome.no_time})},
-       {"gaps", json::Value::array(std::move(gaps))},
+       {"gaps", json::write(outcome.gaps, gap_fields)},
        {"replay", text(outcome.replay)},
-       {"releases", texts(outcome.releases)},
+       {"releases", json::write(outcome.releases)},
        {"speeds", speeds_document(outcome)},
-       {"checks", json::Value::array(std::move(checks))},
+       {"checks", json::write(outcome.checks, check_fields)},
        {"faults", json::Value::array(std::move(faults))}});
 }
 

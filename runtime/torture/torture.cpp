@@ -13,18 +13,17 @@
 #include "runtime/torture/torture.hpp"
 
 #include <algorithm>
-#include <ctime>
 #include <fstream>
 #include <system_error>
 #include <thread>
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/utsname.h>
 
+#include "runtime/base/time_text.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/sys/program.hpp"
 #include "runtime/torture/accounts.hpp"
 #include "runtime/torture/files.hpp"
 #include "runtime/torture/load.hpp"
@@ -56,18 +55,6 @@ std::string machine_text() {
   ::uname(&name);
   return fmt::format("{} {} {}, {} cores", name.sysname, name.release, name.machine,
                      std::thread::hardware_concurrency());
-}
-
-std::string report_time_text(WallTime time) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(
-      std::chrono::time_point_cast<std::chrono::system_clock::duration>(time));
-  return fmt::format("{:%Y-%m-%d %H:%M:%S} UTC", fmt::gmtime(seconds));
-}
-
-// Returns true for a release without durable actors. The option --daemon can name such a release.
-bool predates_actors(const fs::path& daemon) {
-  const auto ran = sys::run_program({daemon.string(), "--version"}, start_within);
-  return ran && (ran->output.starts_with("0.5.") || ran->output.starts_with("0.6."));
 }
 
 // Returns the command that repeats this run.
@@ -247,7 +234,7 @@ class Torture {
     if (replaces_node()) evidence_.expect(check::transfers, "nodes");
     outcome_.version = options.version;
     outcome_.machine = machine_text();
-    outcome_.began = report_time_text(sys::system_clock().wall());
+    outcome_.began = utc_text(sys::system_clock().wall(), "%F %T UTC");
     outcome_.seed = options.seed;
     outcome_.nodes = options.nodes;
     outcome_.layout = options.layout;
@@ -403,8 +390,7 @@ class Torture {
     // With this short delay, leadership and adapters move back to the preferred zone between
     // faults.
     if (options_.layout == Layout::zones) lab.flags = {"--cluster-failback-delay", "5s"};
-    has_actors_ =
-        options_.layout != Layout::regions && !two_programs() && !predates_actors(options_.daemon);
+    has_actors_ = options_.layout != Layout::regions && !two_programs();
     if (has_actors_) {
       const fs::path services = options_.directory / "plant/services";
       TRY(define_accounts(services, options_.tool));
@@ -413,8 +399,8 @@ class Torture {
     lab.seed = options_.seed;
     lab.loopback = options_.loopback;
     lab.adapters = adapters;
-    // Keeping only a short log forces snapshot transfers to nodes that fall behind. The log is not
-    // shortened with two releases, because release 0.5 would then copy its store all the time.
+    // Keeping only a short log forces snapshot transfers to nodes that fall behind. A run with two
+    // releases keeps the default length.
     if (!two_programs()) lab.log_entries = 200;
     TRY_ASSIGN(lab_, Lab::make(lab));
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
@@ -482,9 +468,9 @@ class Torture {
       return fail(Errc::unavailable, "the nodes did not become ready. Their logs are in " +
                                          options_.directory.string());
     TRY(check_hook_is_loaded());
-    if (two_programs() && !options_.exercise && !nemesis.allow_first_release())
+    if (two_programs() && !options_.exercise && !nemesis.allow_earlier_release())
       return fail(Errc::unavailable,
-                  "cannot start the test: the cluster did not change to cluster version 1, which "
+                  "cannot start the test: the cluster did not change to the cluster version that "
                   "the older release requires. The nodes' logs are in " +
                       options_.directory.string());
     return regions ? Result<void>{} : declare_collections(courier);

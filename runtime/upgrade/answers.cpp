@@ -101,26 +101,6 @@ Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view b
   return parts;
 }
 
-json::Value to_value(const Answers& answers) {
-  json::Value value = json::Value::object();
-  for (const auto& [read, parts] : answers) {
-    json::Value sums = json::Value::object();
-    for (const auto& [path, sum] : parts) sums.set(path, json::Value::string(sum));
-    value.set(read, std::move(sums));
-  }
-  return value;
-}
-
-Answers answers_of(const json::Value& value) {
-  Answers answers;
-  if (!value.is(json::Type::object)) return answers;
-  for (const auto& [read, sums] : value.members())
-    if (sums.is(json::Type::object))
-      for (const auto& [path, sum] : sums.members())
-        answers[read][path] = json::text_of(sums, path);
-  return answers;
-}
-
 std::string first_difference(const Answers& before, const Answers& other, const Answers& after) {
   for (const auto& [read, parts] : before) {
     if (parts_in(after, read) != parts) continue;

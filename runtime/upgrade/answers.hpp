@@ -42,8 +42,6 @@ Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view b
 
 // The checksums of all responses, keyed by the name of the read.
 using Answers = std::map<std::string, Parts>;
-json::Value to_value(const Answers& answers);
-Answers answers_of(const json::Value& value);
 
 // Compares another node's responses (`other`) with this node's. This node has read twice, `before`
 // and `after` the other node. A read whose response changed in between is skipped, because a write

@@ -8,13 +8,12 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 
 namespace mainstay::upgrade {
 
 namespace {
 
-using json::Value;
 // Selects a field of a Window, either `read_us` or `write_us`.
 using Figure = std::uint64_t Window::*;
 
@@ -142,19 +141,13 @@ std::string_view to_string(Verdict verdict) {
   return names.at(static_cast<std::size_t>(verdict));
 }
 
-Value to_value(const Window& window) {
-  return Value::object({{"number", Value::number(window.number)},
-                        {"release", Value::string(window.release)},
-                        {"read_us", Value::number(window.read_us)},
-                        {"write_us", Value::number(window.write_us)},
-                        {"leads", Value::boolean(window.leads)},
-                        {"memory_kib", Value::number(window.memory_kib)}});
-}
-
-Window window_of(const Value& value) {
-  return {json::number_at(value, "number"),  text_of(value, "release"),
-          json::number_at(value, "read_us"), json::number_at(value, "write_us"),
-          json::flag_at(value, "leads"),     json::number_at(value, "memory_kib")};
+void fields(json::Fields& f, Window& window) {
+  f("number", window.number);
+  f("release", window.release);
+  f("read_us", window.read_us);
+  f("write_us", window.write_us);
+  f("leads", window.leads);
+  f("memory_kib", window.memory_kib);
 }
 
 Judgement judge(const std::vector<Window>& node, const std::vector<std::vector<Window>>& others,

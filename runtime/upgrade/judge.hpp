@@ -4,13 +4,16 @@
 // I/O.
 #pragma once
 
-#include <cmath>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "runtime/base/json.hpp"
 #include "runtime/base/time.hpp"
+
+namespace mainstay::json {
+class Fields;
+}  // namespace mainstay::json
 
 namespace mainstay::upgrade {
 
@@ -28,8 +31,7 @@ struct Window {
 
   bool operator==(const Window&) const = default;
 };
-json::Value to_value(const Window& window);
-Window window_of(const json::Value& value);
+void fields(json::Fields& f, Window& window);
 
 // A node's speed is judged once, by this many windows after its switch.
 inline constexpr std::size_t windows_needed = 12;
@@ -60,16 +62,4 @@ struct Judgement {
 Judgement judge(const std::vector<Window>& node, const std::vector<std::vector<Window>>& others,
                 const std::string& release);
 
-}  // namespace mainstay::upgrade
-
-// This function remains only for programs that were written against earlier releases.
-namespace mainstay::upgrade {
-// Returns the one-sided p-value of the rank-sum test that `after` tends to be larger than `before`.
-inline double rank_chance(const std::vector<double>& before, const std::vector<double>& after) {
-  double above = 0;
-  for (const double later : after)
-    for (const double earlier : before) above += later > earlier ? 1 : later == earlier ? 0.5 : 0;
-  const auto n = static_cast<double>(before.size()), m = static_cast<double>(after.size());
-  return std::erfc((above - n * m / 2) / std::sqrt(n * m * (n + m + 1) / 6)) / 2;
-}
 }  // namespace mainstay::upgrade

@@ -19,10 +19,8 @@ namespace mainstay::upgrade {
 
 namespace {
 
-// The first release that supports rolling upgrades.
-constexpr const char* first_rolling_release = "0.5.1";
-// Releases from `first_without_long_return` on prepare their data only for a return to
-// `oldest_return` or later.
+// Releases from `first_without_long_return` on run only beside `oldest_return` or later, and
+// prepare their data only for a return to such a release.
 constexpr const char *oldest_return = "0.9.0", *first_without_long_return = "0.10.0";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
@@ -308,6 +306,23 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
   return further;
 }
 
+// Fails if the two releases cannot run side by side. The host's release counts, and not that of
+// this program, because the tool also makes dry runs for a cluster of the previous release.
+Result<void> check_distance(const std::string& from, const std::string& to) {
+  if (is_older(to, oldest_return) && !is_older(from, first_without_long_return))
+    return fail(Errc::conflict,
+                fmt::format("release {0} cannot return to release {1}, which would misread its "
+                            "data. First run `mainstay downgrade --to {2}`, and then follow the "
+                            "upgrade notes of {2}",
+                            from, to, oldest_return));
+  if (is_older(from, oldest_return) && !is_older(to, first_without_long_return))
+    return fail(Errc::conflict,
+                fmt::format("release {1} cannot run beside release {0}. First run `mainstay "
+                            "upgrade run --to {2}`, and finalize that upgrade",
+                            from, to, oldest_return));
+  return {};
+}
+
 }  // namespace
 
 Millis Plan::window() const {
@@ -393,19 +408,8 @@ Result<void> check_ended(const json::Value& last) {
 
 Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint64_t leader) {
   const std::string& to = wish.to;
-  // The hosts' releases count, because the tool also plans for clusters of older releases.
   for (const Host& host : facts.hosts)
-    if (has(facts.voters, host.node) && is_older(to, oldest_return) &&
-        !is_older(host.release, first_without_long_return))
-      return fail(Errc::conflict,
-                  fmt::format("release {0} cannot return to release {1}, which would misread its "
-                              "data. First run `mainstay downgrade --to {2}`, and then follow the "
-                              "upgrade notes of {2}",
-                              host.release, to, oldest_return));
-  if (is_older(to, first_rolling_release))
-    return fail(Errc::conflict, "release " + to +
-                                    " does not support rolling upgrades. Switch each host to that "
-                                    "release manually, one host at a time");
+    if (has(facts.voters, host.node)) TRY(check_distance(host.release, to));
   if (facts.voters.size() < 3 && !wish.accept_gap)
     return fail(Errc::conflict,
                 !facts.needed.empty()
@@ -476,10 +480,6 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
       if (plan.state == State::returning)
         return fail(Errc::conflict,
                     "cannot pause or resume a rollback. Reason for the rollback: " + plan.why);
-      // A leader with an earlier release pauses after an inconclusive comparison, and would do so
-      // again. Resuming an automatic pause therefore turns the comparison off.
-      if (ask == Ask::resume && plan.paused && !plan.why.empty() && !waits_for_snapshot(plan))
-        plan.compare = false;
       if (ask == Ask::resume) plan = in_state(plan, plan.state, plan.since, "");
       plan.paused = ask == Ask::pause;
       return plan;

@@ -186,8 +186,3 @@ std::optional<Plan> next(const Plan& plan, const Facts& facts, std::uint64_t now
 std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts& facts);
 
 }  // namespace mainstay::upgrade
-
-// Old names that remain for compatibility with earlier releases.
-namespace mainstay::upgrade {
-using Wish = UpgradeRequest;
-}  // namespace mainstay::upgrade

@@ -2,12 +2,8 @@
 // rows.
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 
-#include "runtime/base/json_members.hpp"
-#include "runtime/base/time_text.hpp"
-#include "runtime/record/rows.hpp"
-#include "runtime/sys/clock.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::upgrade {
@@ -18,21 +14,47 @@ using json::Value;
 
 constexpr std::array<std::string_view, 8> state_names{
     "checking", "rehearsing", "lowering", "moving", "soaking", "finalizing", "returning", "ended"};
+constexpr std::array<std::string_view, 3> plan_cause_names{"other", "snapshot", "requested"};
 
-// Rows store times as text. The time 0 is stored as null.
-Value time_value(std::uint64_t millis) {
-  return millis == 0 ? Value{} : Value::string(time_text(WallTime{Millis{millis}}));
+void plan_fields(json::Fields& f, Plan& plan) {
+  f("number", plan.number);
+  f.required("from", plan.from);
+  f.required("to", plan.to);
+  f.required("state", plan.state, json::Named{state_names, "a state that this release supports"});
+  f("order", plan.order);
+  f("moved", plan.moved);
+  f("watch_ms", plan.watch);
+  f("paused", plan.paused);
+  f("rehearse", plan.rehearse);
+  f("shadow_reads", plan.shadow_reads);
+  f("compare", plan.compare);
+  f("accept_gap", plan.accept_gap);
+  f("accept_loss", plan.accept_loss);
+  f.or_null("since", plan.since, json::as_time);
+  f.optional("why", plan.why);
+  // plan_of() reads the cause, because an unknown one from a later release is no error.
+  if (plan.cause != Plan::Cause::other)
+    f.write_only("cause", plan.cause, json::Named{plan_cause_names});
+  f.optional("asked_by", plan.asked_by);
+  f.optional("rehearsal_note", plan.rehearsal_note);
 }
 
-std::uint64_t millis_at(const Value& row, std::string_view member) {
-  const auto time = time_of(text_of(row, member));
-  return time ? sys::millis_of(*time) : 0;
-}
-
-Value texts(const std::vector<std::string>& all) {
-  json::Array items;
-  for (const std::string& one : all) items.push_back(Value::string(one));
-  return Value::array(std::move(items));
+void host_fields(json::Fields& f, Host& host) {
+  f("node", host.node);
+  f.required("release", host.release);
+  f("installed", host.installed);
+  f.or_null("ready_since", host.ready_since, json::as_time);
+  f("stored", host.stored);
+  f.optional("lost_starts", host.lost_starts);
+  f.optional("preparing", host.preparing);
+  f.optional("failed", host.failed);
+  f.optional("why", host.why);
+  f.optional("answered", host.answered);
+  f.optional("rehearsed", host.rehearsed);
+  f.optional("rehearsal_note", host.rehearsal_note);
+  f.optional("problem", host.problem);
+  f.optional("differs", host.differs);
+  f.optional("windows", host.windows);
 }
 
 }  // namespace
@@ -46,107 +68,28 @@ std::string_view to_string(State state) {
 }
 
 Value to_value(const Plan& plan) {
-  json::Array order;
-  for (const std::uint64_t node : plan.order) order.push_back(Value::number(node));
-  Value value = Value::object({{"number", Value::number(plan.number)},
-                               {"from", Value::string(plan.from)},
-                               {"to", Value::string(plan.to)},
-                               {"state", Value::string(std::string{to_string(plan.state)})},
-                               {"order", Value::array(std::move(order))},
-                               {"moved", Value::number(plan.moved)},
-                               {"watch_ms", Value::number(plan.watch.count())},
-                               {"paused", Value::boolean(plan.paused)},
-                               {"rehearse", Value::boolean(plan.rehearse)},
-                               {"shadow_reads", Value::boolean(plan.shadow_reads)},
-                               {"compare", Value::boolean(plan.compare)},
-                               {"accept_gap", Value::boolean(plan.accept_gap)},
-                               {"accept_loss", Value::boolean(plan.accept_loss)},
-                               {"since", time_value(plan.since)}});
-  record::set_if_any(value, "why", plan.why);
-  if (plan.cause != Plan::Cause::other)
-    value.set("cause",
-              Value::string(plan.cause == Plan::Cause::snapshot ? "snapshot" : "requested"));
-  record::set_if_any(value, "asked_by", plan.asked_by);
-  record::set_if_any(value, "rehearsal_note", plan.rehearsal_note);
-  return value;
+  return json::write(plan, plan_fields);
 }
 
 Result<Plan> plan_of(const Value& value) {
-  record::RowReader in{value, "an upgrade"};
-  Plan plan;
-  plan.number = in.number("number");
-  plan.from = in.text("from", true);
-  plan.to = in.text("to", true);
-  const auto state = std::find(state_names.begin(), state_names.end(), in.text("state", true));
-  if (state == state_names.end())
-    in.wrong("state", "a state that this release supports");
-  else
-    plan.state = static_cast<State>(state - state_names.begin());
-  for (const Value& node : json::items_at(value, "order"))
-    plan.order.push_back(std::strtoull(node.text().c_str(), nullptr, 10));
-  plan.moved = std::min<std::uint64_t>(in.number("moved"), plan.order.size());
-  plan.watch = Millis{in.number("watch_ms")};
-  plan.paused = in.boolean("paused");
-  plan.rehearse = in.boolean("rehearse");
-  plan.shadow_reads = in.boolean("shadow_reads");
-  plan.compare = json::flag_at(value, "compare", true);
-  plan.accept_gap = in.boolean("accept_gap");
-  plan.accept_loss = in.boolean("accept_loss");
-  plan.since = millis_at(value, "since");
-  plan.why = in.text("why");
-  // Releases up to 0.6.0 store no `cause`, so it is also derived from the text of `why`.
-  const std::string cause = in.text("cause");
-  if (cause == "snapshot" || plan.why.starts_with("waiting for the snapshot that a rollback"))
+  TRY_ASSIGN(Plan plan, json::read_strictly<Plan>(value, "an upgrade", plan_fields));
+  plan.moved = std::min<std::uint64_t>(plan.moved, plan.order.size());
+  if (const Value* cause = value.find("cause"))
+    json::read_into(*cause, plan.cause, json::Named{plan_cause_names});
+  // Releases up to 0.6.0 stored no `cause`, so it is also derived from the text of `why`.
+  if (plan.why.starts_with("waiting for the snapshot that a rollback"))
     plan.cause = Plan::Cause::snapshot;
-  if (cause == "requested" || plan.why.starts_with("rollback requested by ") ||
-      plan.why.starts_with("taken back by "))
+  if (plan.why.starts_with("rollback requested by ") || plan.why.starts_with("taken back by "))
     plan.cause = Plan::Cause::requested;
-  plan.asked_by = in.text("asked_by");
-  plan.rehearsal_note = in.text("rehearsal_note");
-  return in.result(std::move(plan));
+  return plan;
 }
 
 Value to_value(const Host& host) {
-  Value value = Value::object({{"node", Value::number(host.node)},
-                               {"release", Value::string(host.release)},
-                               {"installed", texts(host.installed)},
-                               {"ready_since", time_value(host.ready_since)},
-                               {"stored", Value::number(host.stored)}});
-  if (host.lost_starts != 0) value.set("lost_starts", Value::number(host.lost_starts));
-  if (host.preparing) value.set("preparing", Value::boolean(true));
-  record::set_if_any(value, "failed", host.failed);
-  record::set_if_any(value, "why", host.why);
-  if (host.answered != 0) value.set("answered", Value::number(host.answered));
-  if (host.rehearsed != 0) value.set("rehearsed", Value::number(host.rehearsed));
-  record::set_if_any(value, "rehearsal_note", host.rehearsal_note);
-  record::set_if_any(value, "problem", host.problem);
-  record::set_if_any(value, "differs", host.differs);
-  json::Array windows;
-  for (const Window& window : host.windows) windows.push_back(to_value(window));
-  if (!windows.empty()) value.set("windows", Value::array(std::move(windows)));
-  return value;
+  return json::write(host, host_fields);
 }
 
 Result<Host> host_of(const Value& value) {
-  record::RowReader in{value, "a node's row"};
-  Host host;
-  host.node = in.number("node");
-  host.release = in.text("release", true);
-  for (const Value& one : json::items_at(value, "installed")) host.installed.push_back(one.text());
-  host.ready_since = millis_at(value, "ready_since");
-  host.stored = in.number("stored");
-  host.lost_starts = in.number("lost_starts");
-  host.preparing = json::flag_at(value, "preparing");
-  host.failed = in.text("failed");
-  host.why = in.text("why");
-  host.answered = in.number("answered");
-  host.rehearsed = in.number("rehearsed");
-  host.rehearsal_note = in.text("rehearsal_note");
-  host.problem = in.text("problem");
-  host.differs = in.text("differs");
-  for (const Value& window : json::items_at(value, "windows"))
-    host.windows.push_back(window_of(window));
-  return in.result(std::move(host));
+  return json::read_strictly<Host>(value, "a node's row", host_fields);
 }
 
 }  // namespace mainstay::upgrade

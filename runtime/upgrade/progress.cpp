@@ -43,7 +43,7 @@ CodedText with_reason(const char* code, const std::string& reason, std::string t
 }
 
 // Returns the decision that an operator must make about an upgrade in progress, if any. `question`
-// is the result of question_of(). It equals `plan.why` if the upgrade has paused itself.
+// is the result of question_of(). It equals `plan.why` if a paused upgrade has a problem.
 std::optional<CodedText> question_of_open(const Plan& plan, const std::string& question) {
   if (plan.paused && question == plan.why)
     return with_reason("inconclusive", plan.why,
@@ -217,11 +217,6 @@ SteeringPlan describe_steering(const Plan& plan, Ask ask) {
       break;
   }
   if (auto obstacle = obstacle_to(ask, plan)) result.warnings.push_back(*std::move(obstacle));
-  // Resuming an automatic pause turns the comparison off, which needs a warning.
-  if (const auto after = steer(plan, ask, "", 0); after && plan.compare && !after->compare)
-    result.warnings.push_back(with_reason(
-        "stops_comparing", plan.why,
-        "the upgrade would no longer compare latency and memory. It paused because " + plan.why));
   return result;
 }
 

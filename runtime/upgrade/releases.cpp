@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/base/json_members.hpp"
-#include "runtime/record/rows.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/record/versions/version_releases.hpp"
 
 namespace mainstay::upgrade {
@@ -29,6 +28,19 @@ std::vector<std::uint64_t> numbers_of(const std::string& release) {
 
 bool contains(const std::vector<std::string>& all, const std::string& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
+}
+
+void choice_fields(json::Fields& f, Choice& choice) {
+  const bool has_trial = !choice.trial.empty();
+  f.optional("settled", choice.settled);
+  f.optional("trial", choice.trial);
+  f.when(has_trial, "starts", choice.starts);
+  f.when(has_trial, "ready", choice.ready);
+  f.when(has_trial, "applied", choice.applied);
+  f.when(has_trial && !choice.boot.empty(), "boot", choice.boot);
+  f.optional("failed", choice.failed);
+  f.optional("why", choice.why);
+  f.optional("recompute", choice.recompute);
 }
 
 }  // namespace
@@ -61,31 +73,11 @@ std::vector<std::string> installed(const sys::Path& directory) {
 }
 
 Value to_value(const Choice& choice) {
-  Value value = Value::object();
-  record::set_if_any(value, "settled", choice.settled);
-  if (!choice.trial.empty()) {
-    value.set("trial", Value::string(choice.trial));
-    value.set("starts", Value::number(choice.starts));
-    value.set("ready", Value::boolean(choice.ready));
-    value.set("applied", Value::number(choice.applied));
-    record::set_if_any(value, "boot", choice.boot);
-  }
-  record::set_if_any(value, "failed", choice.failed);
-  record::set_if_any(value, "why", choice.why);
-  if (choice.recompute != 0) value.set("recompute", Value::number(choice.recompute));
-  return value;
+  return json::write(choice, choice_fields);
 }
 
 Choice choice_of(const Value& value) {
-  return {.settled = text_of(value, "settled"),
-          .trial = text_of(value, "trial"),
-          .starts = json::number_at(value, "starts"),
-          .ready = json::flag_at(value, "ready"),
-          .applied = json::number_at(value, "applied"),
-          .boot = text_of(value, "boot"),
-          .failed = text_of(value, "failed"),
-          .why = text_of(value, "why"),
-          .recompute = json::number_at(value, "recompute")};
+  return json::read<Choice>(value, choice_fields);
 }
 
 void begin_trial(Choice& choice, const std::string& release, std::uint64_t applied) {

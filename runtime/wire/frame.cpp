@@ -477,18 +477,6 @@ Result<Frame> read_frame(schema::Frame::Reader in, const Bytes& bytes) {
 
 }  // namespace
 
-bool is_understood(const Body& body, const Hello& peer) {
-  // Hello has no flag for Isolate. A node that has a zone label is new enough to understand it.
-  if (std::holds_alternative<Isolate>(body)) return !peer.zone.empty();
-  if (std::holds_alternative<ActorCall>(body) || std::holds_alternative<ActorReply>(body))
-    return peer.routes_actors;
-  // The remaining bodies that an older node may not know are StatusReport and `end_drain`.
-  if (peer.shares_status) return true;
-  if (const auto* request = std::get_if<AdminRequest>(&body))
-    return request->kind != AdminRequest::Kind::end_drain;
-  return !std::holds_alternative<StatusReport>(body);
-}
-
 std::string encode(const Frame& frame) {
   const std::size_t words =
       words_of<schema::Frame> +

@@ -36,11 +36,13 @@ struct Hello {
   consensus::Membership membership;
   // The highest cluster version that this node supports.
   record::ClusterVersion cluster_version_max = 1;
-  // The node understands StatusReport and AdminRequest::Kind::end_drain.
+  // Release 0.9.0 sends StatusReport and AdminRequest::Kind::end_drain only to a node that sets
+  // this.
   bool shares_status = false;
   std::string zone = {};  // Empty if the node has no zone label.
   std::uint8_t priority = limits::node_priority_default;
-  bool routes_actors = false;  // The node understands ActorCall and ActorReply.
+  // Release 0.9.0 sends ActorCall and ActorReply only to a node that sets this.
+  bool routes_actors = false;
 };
 
 // The coordinator's offer to form a cluster from empty nodes (see runtime/consensus/formation.hpp).
@@ -151,10 +153,6 @@ using Body =
     std::variant<Hello, FormationOffer, JoinRequest, ConsensusMessages, ProposeRequest,
                  ProposeReply, SnapshotRequest, SnapshotChunk, StateHashReport, AdminRequest,
                  AdminReply, GoAway, ClockReport, StatusReport, Isolate, ActorCall, ActorReply>;
-
-// Returns false if the node that sent the Hello `peer` cannot decode this body. Sending it would
-// make that node close the link.
-bool is_understood(const Body& body, const Hello& peer);
 
 struct Frame {
   std::uint32_t version = protocol_version_max;

@@ -24,21 +24,19 @@ foreach(kind plant backup regions versions)
     list(APPEND stored_${kind}_tests released_${kind}_test.${release})
   endforeach()
 endforeach()
+mainstay_system_test(released_floor_test MODULE tests.compat.floor_test LABELS system)
 # The released clients have a fixed connect timeout, which their asyncio test exceeds when it shares the processors.
-file(GLOB releases CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/released released/*)
-foreach(release IN LISTS releases)
-  mainstay_system_test(released_programs_test.${release} MODULE tests.compat.released_programs_test ARGS --release ${release}
-                       EACH_CASE TIMED_CASES its_python_client LABELS system)
-endforeach()
+mainstay_system_test(released_programs_test MODULE tests.compat.released_programs_test EACH_CASE TIMED_CASES its_python_client
+                     LABELS system)
 mainstay_system_test(released_commands_test MODULE tests.compat.commands_test EACH_CASE LABELS system)
 mainstay_system_test(released_clients_test MODULE tests.compat.clients_test LABELS clients TIMEOUT 1800)
 mainstay_system_test(released_workers_test MODULE tests.compat.workers_test LABELS system)
 mainstay_system_test(released_headers_test MODULE tests.compat.headers_test)
 mainstay_system_test(released_transcript_test MODULE tests.compat.transcript_test)
 
-# These need the programs of the releases, which ./check --all builds.
+# These need the programs of the previous release, which ./check --all builds.
 mainstay_system_test(released_own_programs_test MODULE tests.compat.own_programs_test EACH_CASE LABELS released)
-set_tests_properties(${stored_plant_tests} released_own_programs_test.the_release_runs_its_plant_again
+set_tests_properties(${stored_plant_tests} released_floor_test released_own_programs_test.the_release_runs_its_plant_again
                      PROPERTIES RESOURCE_LOCK stored_ports)
 set_tests_properties(${stored_regions_tests} released_own_programs_test.a_released_region_continues_with_a_current_one
                      PROPERTIES RESOURCE_LOCK stored_region_ports)

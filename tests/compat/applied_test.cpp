@@ -299,7 +299,7 @@ class Transcript {
 
   std::map<std::string, Replica> clusters_;
   std::string cluster_;
-  ApplyOptions options_{retention};
+  ApplyOptions options_{.window_ms = retention, .version = 1};
   TimeProof proof_;
   Command command_;
   bool started_ = false;

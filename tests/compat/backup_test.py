@@ -7,7 +7,7 @@ import json
 import pathlib
 import unittest
 
-from tests.compat.releases import CLUSTER_VERSION, chosen_releases, extract
+from tests.compat.releases import CLUSTER_VERSION, FLOOR, chosen_releases, extract
 from tests.compat.stored_actors import ASKING_KIND, KIND, check_answer_arrives, check_work_continues, install_actors, install_asker
 from tests.compat.stored_backup import history_of
 from tests.compat.stored_plant import held_by
@@ -50,6 +50,7 @@ class StoredBackupTest(unittest.TestCase):
         cluster.prepare()
         restore(cluster, place / "repository", place / "recovery.key", *(["--before", before] if before else []))
         cluster.start()
+        self.assertEqual(FLOOR, cluster.view(1)["cluster_version"])
         self.assertEqual(expected, user_data(held_by(cluster, 1)))
         month = ("--month", held["availability"]["json"]["month"])
         self.assertEqual(held["availability"]["text"], cluster.run_tool("sla", *month))

@@ -1,4 +1,4 @@
-"""Scripts written for a released tool keep working: each command, option, exit code, JSON field and result line remains.
+"""Scripts written for the previous release's tool keep working: each command, option, exit code, JSON field and result line remains.
 
     python3 -m tests.compat.commands_test --build DIR
 """
@@ -6,8 +6,8 @@ import argparse
 import contextlib
 import unittest
 
-from tests.compat.releases import RELEASED, releases_with, rows_of
-from tests.compat.scenes import SCENES, Scene
+from tests.compat.releases import PREVIOUS, RELEASED, rows_of
+from tests.compat.scenes import Scene, scene_of
 from tests.compat.transcript import parse
 from tests.system.lab.cases import run_tests
 
@@ -15,20 +15,23 @@ OPTIONS = argparse.Namespace(build="build/check")
 REMOVED_OPTION = " --require-token"  # It has a step in the upgrade notes.
 
 
-def check_transcript(case, release, name, tool, nodes, before_step=lambda scene, step: None, is_released_node=False):
-    path = RELEASED / release / "commands" / f"{name}.txt"
+def transcripts(scene=""):
+    """Fails if there is none, so that a loop over them cannot pass without running."""
+    paths = sorted((RELEASED / PREVIOUS / "commands").glob(f"{scene}*.txt"))
+    if not paths:
+        raise FileNotFoundError(f"release {PREVIOUS} has no transcript {scene}*.txt")
+    return paths
+
+
+def check_transcript(case, path, tool, nodes, before_step=lambda scene, step: None, is_released_node=False):
     text = path.read_text(encoding="utf-8")
     if not is_released_node:
         # Current nodes give a new collection another default conflict rule.
         text = text.replace('"conflict":"last_writer_wins"', '"conflict":"keep_both"')
-    if release == "0.6.0":
-        # The upgrade step gives the type a contract, with which a record's origin also has a hash.
-        for quote in ('"', '\\"'):
-            text = text.replace('"order@1"}'.replace('"', quote), '"order@1","hash":"<id>"}'.replace('"', quote))
     steps = parse(text)
     case.assertTrue(steps, path)
     with contextlib.ExitStack() as cleanups:
-        scene = SCENES[name](release, tool, nodes, cleanups)
+        scene = scene_of(path)(PREVIOUS, tool, nodes, cleanups)
         for step in steps:
             before_step(scene, step)
             with case.subTest(f"{path}:{step.line}"):
@@ -54,21 +57,20 @@ def probe_options(scene, row):
 
 
 class CommandsTest(unittest.TestCase):
-    def check(self, name):
-        for release in releases_with(f"commands/{name}.txt"):
-            check_transcript(self, release, name, OPTIONS.build, OPTIONS.build)
+    def check(self, scene):
+        for path in transcripts(scene):
+            check_transcript(self, path, OPTIONS.build, OPTIONS.build)
 
     def test_options(self):
-        for release in releases_with("options.txt"):
-            with contextlib.ExitStack() as cleanups:
-                scene = Scene(release, OPTIONS.build, OPTIONS.build, cleanups)
-                for row in ("mainstay no-such-command", "mainstay get --no-such-option", "mainstay get --level", "mainstay list --all="):
-                    self.assertNotIn("--first-unknown", probe_options(scene, row)[1], f"this test would not notice: {row}")
-                for row in rows_of(RELEASED / release / "options.txt"):
-                    with self.subTest(release=release, command=row):
-                        exit_code, message = probe_options(scene, row.replace(REMOVED_OPTION, ""))
-                        self.assertEqual(2, exit_code, message)
-                        self.assertIn("--first-unknown", message)
+        with contextlib.ExitStack() as cleanups:
+            scene = Scene(PREVIOUS, OPTIONS.build, OPTIONS.build, cleanups)
+            for row in ("mainstay no-such-command", "mainstay get --no-such-option", "mainstay get --level", "mainstay list --all="):
+                self.assertNotIn("--first-unknown", probe_options(scene, row)[1], f"this test would not notice: {row}")
+            for row in rows_of(RELEASED / PREVIOUS / "options.txt"):
+                with self.subTest(command=row):
+                    exit_code, message = probe_options(scene, row.replace(REMOVED_OPTION, ""))
+                    self.assertEqual(2, exit_code, message)
+                    self.assertIn("--first-unknown", message)
 
     def test_offline(self):
         self.check("offline")

@@ -9,6 +9,8 @@ from tests.compat.headers import identifiers_in, includes_of, listed_headers
 from tests.compat.releases import RELEASED, releases_with, rows_of
 from tests.system.lab.cases import run_tests
 
+REMOVED_NAMES = {"RowReader"}  # Each has a step in the upgrade notes.
+
 
 class HeadersTest(unittest.TestCase):
     maxDiff = None
@@ -24,7 +26,7 @@ class HeadersTest(unittest.TestCase):
             for header, *names in map(str.split, rows_of(RELEASED / release / "headers.txt")):
                 with self.subTest(release=release, header=header):
                     self.assertIn(header, listed_headers())
-                    self.assertEqual(set(), set(names) - identifiers_in(header))
+                    self.assertEqual(set(), set(names) - REMOVED_NAMES - identifiers_in(header))
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 """A plant that runs on a released version goes on with today's programs: same data directories, configuration and adapters. So it does when
-the cluster's version has gone up and down. own_programs_test.py then returns to that release.
+the cluster's version has gone up and down. own_programs_test.py then returns to the previous release.
 
     python3 -m tests.compat.plant_test --build DIR [--release RELEASE]
 """
@@ -12,7 +12,7 @@ import tomllib
 import unittest
 from contextlib import closing
 
-from tests.compat.releases import CLUSTER_VERSION, chosen_releases, unpack_source
+from tests.compat.releases import FLOOR, PREVIOUS, chosen_releases, unpack_source
 from tests.compat.stored_actors import KIND, check_work_continues
 from tests.compat.stored_plant import ORDERS, Held, StoredCluster, claim_port, held_by, unpack
 from tests.system.flows import harness
@@ -22,7 +22,7 @@ from tests.system.lab.client import Client
 from tests.system.lab.process import SLOWNESS, wait_until
 
 MORE_ORDERS = 4
-# For the release's own client: reads what was stored, and changes it.
+# For the previous release's client: reads what was stored, and changes it.
 CLIENT_JOB = """
 import sys, mainstay
 with mainstay.Client(sys.argv[1:]) as client:
@@ -37,7 +37,6 @@ class StoredFactory(Factory):
 
     def __init__(self, release: str, place: pathlib.Path, build: str) -> None:
         super().__init__(place, build, orders=ORDERS)
-        self.release = release
         shutil.rmtree(self.adapters)
         self.held: Held = unpack(release, place)
         nodes = len(self.cluster.ids)
@@ -72,13 +71,17 @@ def differences(stored: Held, shown: Held) -> list[str]:
 
 
 class StoredPlantCase(unittest.TestCase):
-    def upgraded(self, release: str) -> StoredFactory:
+    def unpacked(self, release: str) -> StoredFactory:
         place = scratch.make("stored")
         self.addCleanup(scratch.remove, place)
         factory = StoredFactory(release, pathlib.Path(place), OPTIONS.build)
         self.addCleanup(factory.stop)
+        return factory
+
+    def upgraded(self, release: str) -> StoredFactory:
+        factory = self.unpacked(release)
         factory.start()
-        self.assertEqual({CLUSTER_VERSION[release]}, {factory.cluster.view(node)["cluster_version"] for node in factory.cluster.ids})
+        self.assertEqual({FLOOR}, {factory.cluster.view(node)["cluster_version"] for node in factory.cluster.ids})
         self.check_holds(factory)
         return factory
 
@@ -93,8 +96,8 @@ class StoredPlantCase(unittest.TestCase):
 
     def change_version_and_return(self, factory: StoredFactory) -> None:
         cluster = factory.cluster
-        stored, newest = CLUSTER_VERSION[factory.release], max(member["cluster_version_max"] for member in cluster.view(1)["members"])
-        for version in [other for other in (newest, 1) if other != stored] + [stored]:
+        newest = max(member["cluster_version_max"] for member in cluster.view(1)["members"])
+        for version in (newest, FLOOR):
             with closing(Client(cluster.endpoints)) as client:
                 wait_until(lambda: client.request("POST", "/v1/cluster/version", json.dumps({"to": version})).status == 200, 30 * SLOWNESS,
                            f"version {version}")
@@ -107,7 +110,7 @@ class StoredPlantCase(unittest.TestCase):
         factory.wait_settled()
         wait_until(lambda: factory.plant.store.count("erp", "order") == ORDERS + MORE_ORDERS, 5, "new orders")
         with scratch.directory("released") as source:
-            unpack_source(factory.release, source)
+            unpack_source(PREVIOUS, source)
             printed = subprocess.check_output([sys.executable, "-B", "-c", CLIENT_JOB, *factory.cluster.endpoints], text=True,
                                               cwd=f"{source}/clients/python/src", timeout=60 * SLOWNESS)
         self.assertEqual("AB-1 2\n", printed)

@@ -11,7 +11,7 @@ import re
 import time
 
 from tests.compat.releases import RELEASED
-from tests.compat.scenes import SCENES
+from tests.compat.scenes import scene_of
 from tests.compat.transcript import PLACEHOLDERS, document_in, parse, squeezed
 
 PROSE_FIELDS = {"detail", "title", "why", "mend", "risk", "evidence", "reason", "problem", "trouble", "result", "plan",
@@ -51,7 +51,7 @@ def record(release, name, build, nodes):
     text = path.read_text(encoding="utf-8")
     lines = text.split("\n")
     with contextlib.ExitStack() as cleanups:
-        scene = SCENES[name](release, build, nodes, cleanups)
+        scene = scene_of(path)(release, build, nodes, cleanups)
         for step in parse(text):
             if step.lines == ["?"]:
                 time.sleep(1.5 if step.kind == "~" else 0)  # A repeated command shows a state that needs time to settle.
@@ -69,6 +69,6 @@ if __name__ == "__main__":
     parser.add_argument("--release", required=True)
     parser.add_argument("--build", required=True, help="build directory of that release")
     parser.add_argument("--nodes", help="another build directory for the nodes (the transcript `upgrade` needs mainstayd-lab)")
-    parser.add_argument("name", choices=SCENES)
+    parser.add_argument("name", help="the transcript, as SCENE or SCENE-TOPIC")
     options = parser.parse_args()
     record(options.release, options.name, options.build, options.nodes or options.build)

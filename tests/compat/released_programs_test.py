@@ -1,6 +1,6 @@
-"""What was made for a released version works with today's programs: the commands of its documents, and its Python client.
+"""What was made for the previous release works with today's programs: the commands of its documents, and its Python client.
 
-    python3 -m tests.compat.released_programs_test --build DIR [--release RELEASE]
+    python3 -m tests.compat.released_programs_test --build DIR
 
 source.tar.xz holds that release's documents, client, tests and examples; `corrected.txt` names commands whose printed answer was wrong
 then. `prose.txt` replaces explanations in the documented answers with wildcards, because later releases may reword them.
@@ -13,14 +13,13 @@ import sys
 import unittest
 
 from tests.compat.declarations import upgrade_directory, upgrade_page
-from tests.compat.releases import RELEASED, RELEASES, chosen_releases, rows_of, share_ports, unpack_source
-from tests.system.docs_commands.docs_commands import ADAPTERS, commands, documents
+from tests.compat.releases import PREVIOUS, RELEASED, rows_of, share_ports, unpack_source
+from tests.system.docs_commands.docs_commands import ADAPTERS, documents
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.process import SLOWNESS, free_ports
 
 SECONDS = 240 * SLOWNESS
-CHOSEN = chosen_releases("source.tar.xz")
 
 
 class ReleasedProgramsTest(unittest.TestCase):
@@ -32,9 +31,9 @@ class ReleasedProgramsTest(unittest.TestCase):
         run = subprocess.run(command, cwd=tree, capture_output=True, text=True, timeout=SECONDS, env=environment)
         self.assertEqual(0, run.returncode, f"{' '.join(command)}\n{run.stdout[-4000:]}{run.stderr[-8000:]}")
 
-    def prepare_documents(self, release: str, tree: pathlib.Path) -> None:
+    def prepare_documents(self, tree: pathlib.Path) -> None:
         """Applies prose.txt and the upgrade step, and gives a reserved port to the member that the API guide invents."""
-        rows = rows_of(RELEASED / release / "prose.txt")
+        rows = rows_of(RELEASED / PREVIOUS / "prose.txt")
         replacements = {old.removeprefix("- "): new.removeprefix("+ ") for old, new in zip(rows[::2], rows[1::2], strict=True)}
         unused, port = set(replacements), free_ports(1)[0]
         for page in tree.rglob("*.md"):
@@ -46,29 +45,18 @@ class ReleasedProgramsTest(unittest.TestCase):
         self.assertEqual(set(), unused, "prose.txt names lines that no document has")
 
     def test_commands_of_its_documents(self) -> None:
-        """A document is not run if a later release's document has all its commands with the same answers."""
-        later: list[list[tuple[str, list[str]]]] = []
-        for release in reversed(RELEASES):
-            with self.subTest(release=release), scratch.directory("released") as place:
-                unpack_source(release, place)
-                only = []
-                for page in documents(pathlib.Path(place)):
-                    shown = commands(page.read_text(encoding="utf-8"))
-                    if not any(all(command in other for command in shown) for other in later):
-                        only += ["--only", str(page)]
-                        later.append(shown)
-                if release not in CHOSEN:
-                    continue
-                self.prepare_documents(release, pathlib.Path(place))
-                self.run_module(pathlib.Path.cwd(), "tests.system.docs_commands.docs_commands", "--tree", place, *only,
-                                "--corrected", str(RELEASED / release / "corrected.txt"))
+        with scratch.directory("released") as place:
+            unpack_source(PREVIOUS, place)
+            only = [word for page in documents(pathlib.Path(place)) for word in ("--only", str(page))]
+            self.prepare_documents(pathlib.Path(place))
+            self.run_module(pathlib.Path.cwd(), "tests.system.docs_commands.docs_commands", "--tree", place, *only,
+                            "--corrected", str(RELEASED / PREVIOUS / "corrected.txt"))
 
     def test_its_python_client(self) -> None:
-        for release in CHOSEN:
-            with self.subTest(release=release), scratch.directory("released") as place:
-                unpack_source(release, place)
-                share_ports(place)
-                self.run_module(place, "tests.system.client.cluster_test")
+        with scratch.directory("released") as place:
+            unpack_source(PREVIOUS, place)
+            share_ports(place)
+            self.run_module(place, "tests.system.client.cluster_test")
 
 
 if __name__ == "__main__":

@@ -8,6 +8,9 @@ import tarfile
 RELEASED = pathlib.Path(__file__).resolve().parent / "released"
 RELEASES = sorted((path.name for path in RELEASED.iterdir()), key=lambda name: [int(number) for number in name.split(".")])
 CLUSTER_VERSION = {"0.5.0": 1, "0.5.1": 2, "0.6.0": 3, "0.7.0": 4, "0.8.0": 5, "0.9.0": 5}
+# Only the programs of this release must work beside today's. A cluster below its cluster version raises itself to that floor.
+PREVIOUS = RELEASES[-1]
+FLOOR = CLUSTER_VERSION[PREVIOUS]
 
 
 def releases_with(name):

@@ -167,3 +167,8 @@ class Upgrade(Scene):
 
 SCENES = {"offline": Scene, "records": Records, "members": Members, "flows": Flows, "backup": Flows, "upgrade": Upgrade,
           "zones": Zones, "regions": Pair, "actors": Flows}
+
+
+def scene_of(path):
+    """A transcript is named SCENE.txt or SCENE-TOPIC.txt."""
+    return SCENES[path.stem.partition("-")[0]]

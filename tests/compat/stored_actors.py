@@ -67,7 +67,7 @@ def leave_work(cluster: Cluster) -> None:
 
 
 def leave_question(cluster: Cluster) -> None:
-    """Call it after leave_work. The message keeps the cluster version at 5 or later, so a plant, whose test lowers it, has none."""
+    """Call it after leave_work."""
     cluster.run_tool("--deadline", "50s", "actor", "call", ASKING_KIND, "Q", "ask")
     assert len(actor(cluster, "show", "R")["messages"]) == 1
 

@@ -2,8 +2,8 @@
 
     python3 -m tests.compat.stored_versions --build DIR --release RELEASE --first-port PORT
 
-DIR is the build directory of that release. The archive has a backup whose log changes the version in both directions, a data directory
-at version 1, and the directory of a killed node whose log has unapplied entries of that version.
+DIR is the build directory of 0.9.0, the last release that serves at these versions. The archive has a backup whose log changes the version
+in both directions, a data directory at version 1, and the directory of a killed node whose log has unapplied entries of that version.
 """
 import argparse
 import json

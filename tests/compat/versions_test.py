@@ -8,7 +8,7 @@ import pathlib
 import unittest
 
 from tests.compat.backup_test import user_data
-from tests.compat.releases import chosen_releases, extract
+from tests.compat.releases import FLOOR, chosen_releases, extract
 from tests.compat.stored_plant import held_by
 from tests.compat.stored_versions import DIRECTORIES, change_version, node_at
 from tests.system.lab import scratch
@@ -40,6 +40,7 @@ class StoredVersionsTest(unittest.TestCase):
                     cluster.prepare()
                     restore(cluster, place / "backup/repository", place / "backup/recovery.key", *point)
                     cluster.start()
+                    self.assertEqual(FLOOR, cluster.view(1)["cluster_version"])
                     self.assertEqual(user_data(expected), user_data(held_by(cluster, 1)))
                     cluster.stop()
 
@@ -53,6 +54,7 @@ class StoredVersionsTest(unittest.TestCase):
                     cluster = node_at(place / name, OPTIONS.build, held["first_port"])
                     try:
                         cluster.start()
+                        self.assertEqual((1, FLOOR), (held[name]["version"], cluster.view(1)["cluster_version"]))
                         expected = user_data(held[name]["collections"])
                         self.assertEqual(expected, user_data(held_by(cluster, 1)))
                         change_version(cluster, THIS_VERSION)

@@ -22,6 +22,7 @@
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/backup/storage/s3_address.hpp"
 #include "runtime/backup/storage/s3_storage.hpp"
+#include "runtime/base/http_date.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
@@ -168,7 +169,7 @@ bool feed_time(const std::string& text) {
   const auto schedule = services::Schedule::parse(text, berlin());
   if (schedule) ASSERT(schedule->next(now) > now);
   const bool has_millis = adapters::millis_since_1970(sortable).has_value();
-  return time_of(text) || adapters::parse_http_date(text) || integration::offset_of(text) ||
+  return time_of(text) || parse_http_date(text) || integration::offset_of(text) ||
          cluster::service_levels::month_of(text) || schedule || has_millis;
 }
 

@@ -10,6 +10,8 @@ void Simulation::strike_version() {
   if (random_->between(0, 2) == 0) return swap_release();
   SimNode* leading = leader();
   if (leading == nullptr) return;
+  // The leader must reach the floor by itself.
+  if (plan_.node.gains_floor && leading->is_below_floor()) return;
   const record::ClusterVersion older = record::newest_version(plan_.node.older_forms);
   const record::ClusterVersion newer = record::newest_version(plan_.node.newer_forms);
   const record::ClusterVersion to = leading->store().records().version() == newer ? older : newer;

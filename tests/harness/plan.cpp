@@ -120,6 +120,8 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   const record::RecordForms own = record::known_forms();
   plan.node.newer_forms = has_own_versions ? own : record::RecordForms{next::forms};
   if (has_own_versions) plan.node.older_forms = own.first(own.size() - 1);
+  // In half of these seeds, the cluster works at version 1 until a restarted node leads.
+  plan.node.gains_floor = seed % 10 == 9;
   // From version 4 on, expiring large values costs more, which the model does not cover.
   if (has_own_versions && plan.short_window) plan.value_bytes_max = Plan{}.value_bytes_max;
   plan.liveness = liveness || seed % 2 == 0;

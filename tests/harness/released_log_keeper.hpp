@@ -8,14 +8,14 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/replica/compaction.hpp"
 #include "runtime/replica/log_keeper.hpp"
+#include "tests/harness/compaction.hpp"
 
 namespace mainstay::harness {
 
 class ReleasedLogKeeper {
  public:
-  ReleasedLogKeeper(const replica::CompactionPolicy& policy, replica::KeptLog log)
+  ReleasedLogKeeper(const CompactionPolicy& policy, replica::KeptLog log)
       : policy_{policy},
         kept_{fitted(policy, log.entries, log.bytes)},
         memberships_{{0, std::move(log.membership)}},
@@ -97,7 +97,7 @@ class ReleasedLogKeeper {
     if (snapshot_.index == 0) return 0;
     // The lagging member gets a snapshot instead.
     if (log_bytes > kept_.pinned_bytes_max) needed_from = 0;
-    replica::CompactionPolicy policy = kept_;
+    CompactionPolicy policy = kept_;
     if (older_from_ != 0 && snapshot_.index >= older_from_) policy.keep_entries = 0;
     const consensus::Index to = compact_to(policy, synced, snapshot_.index, needed_from);
     if (to < first_) return 0;
@@ -111,9 +111,9 @@ class ReleasedLogKeeper {
     std::uint64_t bytes = 0;
   };
 
-  replica::CompactionPolicy policy_;
+  CompactionPolicy policy_;
   // The policy for the entries that stay in the log although the snapshot covers them.
-  replica::CompactionPolicy kept_;
+  CompactionPolicy kept_;
   // The memberships that a snapshot may still need, each with the index at which it takes effect.
   std::vector<std::pair<consensus::Index, consensus::Membership>> memberships_;
   consensus::SnapshotMeta snapshot_;

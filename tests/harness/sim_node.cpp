@@ -141,9 +141,11 @@ void SimNode::start() {
     options.core.incarnation = incarnation_;
     options.suspect = met_damage_ && membership.voters().size() > 1;
     options.version_max = version_max();
+    if (has_floor()) options.version_floor = record::version_floor;
     core_random_ = std::make_unique<SeededRandom>(world_.random.next());
     replica::Effects& effects = *this;
     driver_ = std::make_unique<Replica>(options, initial, log, *core_random_, effects);
+    if (has_floor()) driver_->set_version(version());
     boot_ = BootId{world_.random.next() | 1};
     // Start above all numbers of the previous process, because responses to its requests may still
     // be in flight.

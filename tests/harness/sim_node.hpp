@@ -55,6 +55,9 @@ struct NodeSettings {
   record::ApplyOptions apply;
   // The cluster versions of the two releases, in a run that changes the cluster version.
   record::RecordForms older_forms, newer_forms;
+  // If true, the node's first process has no floor, like release 0.9.0, and each later one has
+  // record::version_floor.
+  bool gains_floor = false;
   std::uint64_t clock_rate = 1;  // The speed of the wall clock relative to virtual time.
   // On average, one in this many apply steps is followed by a full audit of the records.
   std::uint32_t audit_one_in = 64;
@@ -118,6 +121,8 @@ class SimNode final : private replica::Effects {
   record::ClusterVersion version_max() const {
     return record::newest_version(settings_.apply.forms);
   }
+  bool has_floor() const { return settings_.gains_floor && life_ > 1; }
+  bool is_below_floor() const { return version() < record::version_floor; }
   bool runs_older_release() const {
     return settings_.apply.forms.size() < settings_.newer_forms.size();
   }

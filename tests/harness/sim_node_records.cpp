@@ -129,6 +129,11 @@ void SimNode::publish_applied(const store::ApplyResult& result, bool jumped) {
     if (batch.origin == id_ && batch.origin_boot == boot_) own.push_back(batch);
   operations_->applied(result.applied, applied_term_, own, jumped, now());
   reads_->applied(result.applied, now());
+  if (has_floor()) {
+    if (driver_->version() < record::version_floor && !is_below_floor())
+      world_.trace.print(id_.value, "reaches the floor at revision {}", world_.model.revision());
+    driver_->set_version(version());
+  }
   driver_->applied(result.applied, result.checks, result.work_left);
   ask_soon();
 }
@@ -180,7 +185,7 @@ std::unique_ptr<store::ReadView> SimNode::local_view() {
 
 void SimNode::start_log_keeper(const replica::KeptLog& log) {
   if (settings_.periodic_snapshots) {
-    replica::CompactionPolicy policy;
+    CompactionPolicy policy;
     if (settings_.compact_every != 0) policy.entries_max = settings_.compact_every;
     policy.keep_entries = settings_.keep_entries;
     released_keeper_.emplace(policy, log);

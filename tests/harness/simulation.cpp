@@ -435,6 +435,7 @@ void Simulation::converge() {
   settle_differences(true);
   const auto agreed = [this] {
     if (!workload_->idle() || leader() == nullptr || someone_differs()) return false;
+    if (leader()->has_floor() && leader()->is_below_floor()) return false;
     return std::all_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
       const SimNode& node = *entry.second;
       if (retired_.contains(entry.first) || !is_member(node)) return true;

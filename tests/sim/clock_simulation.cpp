@@ -83,7 +83,6 @@ class ClockSimulation {
 
   void update_clocks() {
     replica::StoredTime stored = replica::stored_time_of(state_);
-    stored.survives_jumps = true;
     for (ClockNode& node : nodes_)
       if (node.clock) node.clock->update(voters_, stored, WallTime{now_ + node.error}, monotonic());
   }

@@ -77,13 +77,13 @@ TEST(Simulator, RareCases) {
   }
 }
 
-// Every fifth seed moves between the two newest cluster versions. Some of these seeds must declare
-// collections on both sides of a downgrade, and must run the previous release in between.
+// Every tenth seed goes straight to the two newest cluster versions. Some of these seeds must
+// declare collections on both sides of a downgrade, and must run the previous release in between.
 TEST(Simulator, TheNewestVersionIsLeftAndReachedAgain) {
   start_logging({LogLevel::error, false});
   bool has_declared = false;
   bool has_rolled_back = false;
-  for (std::uint64_t seed = 4; seed < 500 && !(has_declared && has_rolled_back); seed += 5) {
+  for (std::uint64_t seed = 4; seed < 1000 && !(has_declared && has_rolled_back); seed += 10) {
     std::ostringstream transcript;
     const harness::SeedResult result = harness::run_seed({seed, 0, false, &transcript});
     ASSERT_FALSE(result.failed) << "seed " << seed << ": " << result.what;
@@ -94,6 +94,23 @@ TEST(Simulator, TheNewestVersionIsLeftAndReachedAgain) {
   }
   EXPECT_TRUE(has_declared);
   EXPECT_TRUE(has_rolled_back);
+}
+
+// In every tenth seed, the cluster takes writes at version 1, and the first restarted node that
+// leads raises the version. No leader is told of its links before that, so a raise that waited for
+// all members would never happen.
+TEST(Simulator, AQuorumRaisesOldDataToTheFloor) {
+  start_logging({LogLevel::error, false});
+  std::uint64_t raised = 0;
+  for (std::uint64_t seed = 9; seed < 200; seed += 10) {
+    std::ostringstream transcript;
+    const harness::SeedResult result = harness::run_seed({seed, 0, false, &transcript});
+    ASSERT_FALSE(result.failed) << "seed " << seed << ": " << result.what;
+    const std::string text = transcript.str();
+    const bool is_raised = text.contains("reaches the floor at revision");
+    raised += is_raised && !text.contains("reaches the floor at revision 0") ? 1 : 0;
+  }
+  EXPECT_GE(raised, 5u);
 }
 
 TEST(Simulator, SameSeedSameTrace) {

@@ -155,7 +155,7 @@ class ScriptTest(unittest.TestCase):
         def names(text, groups):
             return set(re.findall(rf"^(?:{groups}) +([^\s|]+)", text, re.MULTILINE))
         listed = names((TOP / ".ci/packages").read_text(encoding="utf-8"), "build|earlier")
-        for commit in TOP.glob("tests/compat/released/*/commit"):
+        for commit in TOP.glob("tests/compat/released/0.9.0/commit"):
             code, earlier = self.run_here("git", "-C", TOP, "show", commit.read_text(encoding="ascii").strip() + ":.ci/packages")
             if code == 0:  # A shallow clone cannot build that release either.
                 self.assertEqual(set(), names(earlier, "build") - listed, commit.parent.name)

@@ -77,6 +77,10 @@ Findings check_console_blocks(const Tree& tree, const Table& console);
 // Checks that every `Suite.Test` that docs/testing.md names exists.
 Findings check_evidence(const Tree& tree);
 
+// Checks that the product names a cluster version up to record::version_floor only where stored
+// logs are replayed. The floor itself may be named anywhere.
+Findings check_old_versions(const Tree& tree);
+
 // Runs all the checks above, and omits the findings that exceptions.txt lists. An unused exception
 // is itself a finding.
 Findings check_tree(const Tree& tree);

@@ -352,6 +352,24 @@ TEST(Evidence, NamesTestsThatExist) {
   EXPECT_EQ(to_string(findings[0]), "docs/testing.md:1: [evidence] there is no test Suite.Gone");
 }
 
+TEST(OldVersions, StayWhereLogsAreReplayed) {
+  const Tree tree =
+      tree_of({{"runtime/record/a.hpp",
+                "inline constexpr ClusterVersion version_floor = 5;\n"
+                "inline constexpr ClusterVersion old_version = 5;\n"
+                "inline constexpr ClusterVersion new_version = 6;\n"},
+               {"runtime/store/a.cpp", "bool a = v < old_version;\n"},
+               {"tests/unit/a.cpp", "bool a = v < old_version;\n"},
+               {"runtime/api/a.cpp",
+                "bool a = v < version_floor || v < new_version || bold_version;  // old_version\n"
+                "bool b = v < record::old_version;\n"},
+               {"actors/a/a.cpp", "constexpr record::ClusterVersion own_version = 2;\n"}});
+  std::vector<std::string> places;
+  for (const Finding& finding : check_old_versions(tree))
+    places.push_back(finding.path + ":" + std::to_string(finding.line));
+  EXPECT_THAT(places, testing::UnorderedElementsAre("runtime/api/a.cpp:2", "actors/a/a.cpp:1"));
+}
+
 TEST(Exceptions, TakeOneRuleFromOneFileAndMustBeNeeded) {
   const std::vector<std::pair<std::string, std::string>> files{
       {"bench/CMakeLists.txt", "a.cpp\n"},

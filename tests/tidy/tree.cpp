@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
+#include <regex>
 #include <set>
 #include <utility>
 
@@ -208,6 +209,42 @@ Findings check_evidence(const Tree& tree) {
   return findings;
 }
 
+Findings check_old_versions(const Tree& tree) {
+  const auto is_product = [](const SourceFile& file) {
+    return in_folder(file.path, "runtime") || in_folder(file.path, "actors");
+  };
+  const std::regex typed{R"(constexpr (?:record::)?ClusterVersion (\w+) = (\d+);)"};
+  // Some headers of runtime/record use the underlying type.
+  const std::regex plain{R"(constexpr std::uint32_t (\w+_version) = (\d+);)"};
+  std::map<std::string, int> versions;
+  for (const SourceFile& file : tree)
+    for (const std::string& line : file.code)
+      if (std::smatch match;
+          is_product(file) && line.contains("constexpr") &&
+          (std::regex_search(line, match, typed) ||
+           (in_folder(file.path, "runtime/record") && std::regex_search(line, match, plain))))
+        versions[match.str(1)] = std::stoi(match.str(2));
+  const int lowest_served = versions["version_floor"];
+  versions.erase("version_floor");
+  std::erase_if(versions, [&](const auto& version) { return version.second > lowest_served; });
+
+  Findings findings;
+  for (const SourceFile& file : tree) {
+    if (!is_product(file) || in_folder(file.path, "runtime/record") ||
+        in_folder(file.path, "runtime/store") || in_folder(file.path, "runtime/wire"))
+      continue;
+    for (std::size_t i = 0; i < file.code.size(); ++i)
+      for (const auto& [name, number] : versions)
+        if (file.code[i].contains(name) &&
+            std::regex_search(file.code[i], std::regex{"\\b" + name + "\\b"}))
+          findings.push_back({file.path, i + 1, "old versions",
+                              name + " is cluster version " + std::to_string(number) +
+                                  ", which every serving node has: delete the branch. Only "
+                                  "runtime/record, store and wire keep old rules, for replay"});
+  }
+  return findings;
+}
+
 Findings check_tree(const Tree& tree) {
   const Table layers = table_of(tree, "tests/tidy/layers.txt");
   const Table doors = table_of(tree, "tests/tidy/doors.txt");
@@ -230,6 +267,7 @@ Findings check_tree(const Tree& tree) {
   take(check_links(tree));
   take(check_old_releases(tree));
   take(check_evidence(tree));
+  take(check_old_versions(tree));
   take(check_console_blocks(tree, table_of(tree, "tests/tidy/console.txt")));
 
   for (const Row& row : table_of(tree, "tests/tidy/exceptions.txt")) {

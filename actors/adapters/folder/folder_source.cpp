@@ -9,7 +9,7 @@
 
 #include "actors/adapters/folder/folder_doubts.hpp"
 #include "actors/adapters/folder/names.hpp"
-#include "runtime/base/json.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/config/values.hpp"
@@ -44,12 +44,6 @@ constexpr std::size_t last_max = 50;
 // complete file.
 constexpr Millis open_file_wait_max{600'000};
 
-json::Value string_array(std::initializer_list<std::string> all) {
-  json::Array items;
-  for (const std::string& text : all) items.push_back(json::Value::string(text));
-  return json::Value::array(std::move(items));
-}
-
 Failure damaged_position() {
   return fail(Errc::invalid_argument,
               "cannot resume reading, because the saved read position is damaged or was written by "
@@ -71,6 +65,8 @@ struct FolderSource::Position {
   std::vector<Done> done, last;
   std::string part_name, part_stamp, part_hash;
   std::size_t part_messages = 0;
+
+  static void fields(json::Fields& f, Position& at);
 };
 
 FolderSource::FolderSource(Folder& folder, const sys::Clock& clock, FolderSourceOptions options,
@@ -89,62 +85,58 @@ void FolderSource::report_to(const integration::ReportsNotices& notices) {
   doubts_ = std::make_shared<FolderDoubts>(folder_, clock_, *this, notices);
 }
 
-Result<std::vector<FolderSource::Done>> FolderSource::files_in(const json::Value* list) {
-  std::vector<Done> files;
-  if (list == nullptr || !list->is(json::Type::array)) return damaged_position();
-  for (const json::Value& file : list->items()) {
-    if (!file.is(json::Type::array) || file.items().size() < 3) return damaged_position();
-    const json::Array& words = file.items();
-    files.push_back({words[0].text(), words[1].text(), words[2].text(),
-                     words.size() > 3 ? words[3].text() : ""});
-  }
-  return files;
+void FolderSource::Position::fields(json::Fields& f, Position& at) {
+  using Words = std::vector<std::string>;
+  const json::Form<Done> file_form{
+      [](const Done& file) {
+        Words words{file.name, file.stamp, file.hash};
+        if (!file.reason.empty()) words.push_back(file.reason);
+        return json::write(words);
+      },
+      [](const json::Value& value, Done& file) {
+        const auto words = json::read<Words>(value);
+        if (words.size() < 3) return false;
+        file = {words[0], words[1], words[2], words.size() > 3 ? words[3] : ""};
+        return true;
+      }};
+  const json::Form<Position> part_form{
+      [](const Position& position) {
+        return json::write(Words{position.part_name, position.part_stamp, position.part_hash,
+                                 std::to_string(position.part_messages)});
+      },
+      [](const json::Value& value, Position& position) {
+        const auto words = json::read<Words>(value);
+        if (words.size() != 4) return false;
+        const auto messages = config::parse_integer(words[3]);
+        position.part_name = words[0];
+        position.part_stamp = words[1];
+        position.part_hash = words[2];
+        position.part_messages = messages.value_or(0);
+        return messages.has_value();
+      }};
+  const bool has_part = !at.part_name.empty();
+  std::string rules{f.is_reading() ? "" : counting_rules_version};
+  bool records_only = has_part;
+  f.required("done", at.done, file_form);
+  f.when(has_part, "part", at, part_form);
+  f.when(has_part, "count", rules);
+  f.optional("records_only", records_only);
+  f.optional("last", at.last, file_form);
+  // A position without "records_only" is from release 0.6, which also counted subtotal rows. Its
+  // count could skip unread messages, so the file is read from its start.
+  if (f.is_reading() && (rules != counting_rules_version || !records_only)) at.part_messages = 0;
 }
 
 Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
-  Position position;
-  if (text.empty()) return position;
+  if (text.empty()) return Position{};
   TRY_ASSIGN(const json::Value value, json::parse(text));
-  TRY_ASSIGN(position.done, files_in(value.find("done")));
-  if (const json::Value* last = value.find("last")) {
-    TRY_ASSIGN(position.last, files_in(last));
-  }
-  if (const json::Value* part = value.find("part")) {
-    if (!part->is(json::Type::array) || part->items().size() != 4) return damaged_position();
-    const json::Array& words = part->items();
-    TRY_ASSIGN(const std::uint64_t messages, config::parse_integer(words[3].text()));
-    position.part_name = words[0].text();
-    position.part_stamp = words[1].text();
-    position.part_hash = words[2].text();
-    // A position without "records_only" is from release 0.6, which also counted subtotal rows. Its
-    // count could skip unread messages, so the file is read from its start. After a rollback,
-    // release 0.6 can safely use our count, which is never higher than its own.
-    if (json::text_of(value, "count") == counting_rules_version &&
-        value.find("records_only") != nullptr)
-      position.part_messages = static_cast<std::size_t>(messages);
-  }
+  auto position = json::read_strictly<Position>(value, "position", Position::fields);
+  if (!position) return damaged_position();
   return position;
 }
 
 std::string FolderSource::to_text(const Position& position) {
-  const auto list = [](const std::vector<Done>& files) {
-    json::Array all;
-    for (const Done& file : files)
-      all.push_back(file.reason.empty()
-                        ? string_array({file.name, file.stamp, file.hash})
-                        : string_array({file.name, file.stamp, file.hash, file.reason}));
-    return json::Value::array(std::move(all));
-  };
-  json::Value value = json::Value::object();
-  value.set("done", list(position.done));
-  if (!position.part_name.empty()) {
-    value.set("part", string_array({position.part_name, position.part_stamp, position.part_hash,
-                                    std::to_string(position.part_messages)}));
-    value.set("count", json::Value::string(std::string{counting_rules_version}));
-    value.set("records_only", json::Value::boolean(true));
-  }
-  if (!position.last.empty()) value.set("last", list(position.last));
-  return json::to_text(value);
+  return json::to_text(json::write(position, Position::fields));
 }
 
 // Returns true if the file has been unchanged for long enough to count as complete.

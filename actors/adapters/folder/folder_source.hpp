@@ -115,8 +115,7 @@ class FolderSource {
     std::string version, reason;
     FileMessages messages;
   };
-  // These convert between a Position and its JSON text. files_in() parses one list of files.
-  static Result<std::vector<Done>> files_in(const json::Value* list);
+  // These convert between a Position and its JSON text.
   static Result<Position> parse(const std::string& text);
   static std::string to_text(const Position& position);
 

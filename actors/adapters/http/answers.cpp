@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
 
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/since.hpp"
+#include "runtime/base/http_date.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/base/utf8.hpp"
 
@@ -131,12 +131,6 @@ std::optional<Millis> pause_of(std::string_view text, WallTime now) {
 
 }  // namespace
 
-std::string text_at(const Value& value, std::string_view pointer) {
-  const Value* found = pointer.empty() ? nullptr : json::find(value, pointer);
-  if (found == nullptr || (!found->is(Type::string) && !found->is(Type::number))) return {};
-  return found->text();
-}
-
 bool fits(std::string_view body, const BodyPattern& pattern) {
   return std::all_of(pattern.begin(), pattern.end(), [body](const auto& condition) {
     const auto found = json::part(body, condition.first);
@@ -234,21 +228,6 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
   if (!is_answer || meaning == BodyMeaning::refused || meaning == BodyMeaning::unclear)
     return wrong(Errc::invalid_argument);
   return {};
-}
-
-std::optional<WallTime> parse_http_date(std::string_view text) {
-  // The three formats are "Sun, 06 Nov 1994 08:49:37", "Sunday, 06-Nov-94 08:49:37" and "Sun Nov 6
-  // 08:49:37 1994". Some servers shorten the year in the first. The day of the week is skipped.
-  for (const char* format : {" %d %b %y %T", " %d %b %Y %T", " %d-%b-%y %T", " %b %d %T %Y"}) {
-    std::istringstream in{std::string{text.substr(text.find_first_of(", ") + 1)}};
-    std::chrono::sys_seconds time;
-    // The date is limited to the years 1970 to 2255. WallTime overflows in 2262, and the difference
-    // between two dates must not overflow either.
-    if (std::chrono::from_stream(in, format, time))
-      return WallTime{
-          std::clamp<std::chrono::seconds>(time.time_since_epoch(), {}, std::chrono::years{285})};
-  }
-  return std::nullopt;
 }
 
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now) {

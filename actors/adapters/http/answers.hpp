@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/adapters/common/conversions.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/http/client.hpp"
 #include "runtime/integration/adapter.hpp"
@@ -78,9 +79,5 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
 // timestamp, or a date in any form of RFC 9110, 5.6.7. A point in time is compared with the
 // response's own date, if it has one.
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now);
-std::optional<WallTime> parse_http_date(std::string_view text);
-
-// Returns the text of the string or number at a JSON pointer, or "" if there is none.
-std::string text_at(const json::Value& value, std::string_view pointer);
 
 }  // namespace mainstay::adapters

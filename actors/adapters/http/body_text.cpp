@@ -33,7 +33,7 @@ void warn_of_missing_module(const std::string& encoding) {
   const auto charset = text::charset_of(encoding);
   if (charset && !text::Converter::knows(charset->reading) && !warned.test_and_set())
     log_warn("adapter", "cannot read an HTTP body: {}",
-             text::missing_module(charset->reading).value().message);
+             text::missing_module(charset->reading).error().message);
 }
 
 }  // namespace

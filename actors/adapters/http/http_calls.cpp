@@ -73,25 +73,6 @@ bool same_host(const HttpUrl& a, const HttpUrl& b) {
 
 }  // namespace
 
-Result<HttpUrl> parse_url(std::string_view text) {
-  HttpUrl url;
-  url.tls = text.starts_with("https://");
-  if (!url.tls && !text.starts_with("http://"))
-    return fail(Errc::invalid_argument, "expected http://host[:port][/path] or https://...");
-  text.remove_prefix(url.tls ? 8 : 7);
-  const std::size_t slash = std::min(text.find_first_of("/?"), text.size());
-  std::string host = lower(text.substr(0, slash));
-  if (host.find('@') != std::string::npos)
-    return fail(Errc::invalid_argument,
-                "the URL must not contain credentials. Set 'user' and 'password_file' instead, or "
-                "set 'token_file'");
-  if (host.find(':') == std::string::npos || host.ends_with(']')) host += url.tls ? ":443" : ":80";
-  TRY_ASSIGN(url.endpoint, config::parse_endpoint(host));
-  url.path = std::string{text.substr(slash)};
-  while (url.path.ends_with('/')) url.path.pop_back();
-  return url;
-}
-
 HttpCalls::HttpCalls(HttpEndpoint endpoint, const sys::Clock& clock)
     : endpoint_{std::move(endpoint)},
       url_{parse_url(endpoint_.url).value()},
@@ -341,8 +322,8 @@ Result<std::string> HttpCalls::path_of_link(std::string_view given, std::string_
     if (!other || !same_host(*other, url_))
       return fail(Errc::invalid_argument,
                   "the link to the next page points to a different host: " + link);
-    const std::size_t slash = path.find_first_of("/?", path.find("//") + 2);
-    path = slash == std::string::npos ? "/" : path.substr(slash);
+    path = std::string{target_in(path)};
+    if (path.empty()) path = "/";
   }
   if (path.starts_with(url_.path + "/") || path.starts_with(url_.path + "?"))
     return path.substr(url_.path.size());

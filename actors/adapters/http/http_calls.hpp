@@ -23,14 +23,6 @@ inline constexpr std::size_t secret_bytes_max = 64U << 10;
 
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
-struct HttpUrl {
-  bool tls = false;
-  config::Endpoint endpoint;
-  std::string path;  // The base path, such as "" or "/api".
-};
-// Errors: invalid_argument.
-Result<HttpUrl> parse_url(std::string_view text);
-
 // A signed JWT with which a client proves its identity (RFC 7523).
 struct HttpAssertion {
   std::string key_file;

@@ -1,7 +1,5 @@
 #include "actors/adapters/http/login.hpp"
 
-#include <algorithm>
-
 #include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/base64.hpp"
@@ -25,14 +23,6 @@ std::string form_of(const Value& body) {
         (form.empty() ? "" : "&") + http::percent_encode(name) + "=" +
         http::percent_encode(value.is(json::Type::string) ? value.text() : json::to_text(value));
   return form;
-}
-
-std::string base64_url(std::string_view bytes) {
-  std::string text = base64(bytes);
-  std::erase(text, '=');
-  std::replace(text.begin(), text.end(), '+', '-');
-  std::replace(text.begin(), text.end(), '/', '_');
-  return text;
 }
 
 // Creates a signed JWT as specified in RFC 7523, section 3.
@@ -69,7 +59,7 @@ Result<Value> login_body(const HttpLogin& login, const std::string& secret, Wall
     return std::nullopt;
   };
   TRY_ASSIGN(const std::string signed_text, fill_text(login.signed_text, fillings));
-  if (!signed_text.empty()) signature = base64_of_hex(tls::hmac_sha256_hex(secret, signed_text));
+  if (!signed_text.empty()) signature = base64(tls::hmac_sha256(secret, signed_text));
   TRY_ASSIGN(Value body, fill_body(login.body, fillings));
   if (login.assertion) {
     TRY_ASSIGN(std::string assertion, signed_assertion(*login.assertion, now));

@@ -16,6 +16,7 @@
 #include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "actors/adapters/http/templates.hpp"
+#include "runtime/base/http_date.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/config/values.hpp"

@@ -5,10 +5,11 @@
 
 #include "actors/adapters/http/since.hpp"
 #include "actors/adapters/http/templates.hpp"
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/base64.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/http/target.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/tls/digest.hpp"
@@ -57,11 +58,10 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
                std::string_view text) {
   bool good = false;
   for (const std::string& key : keys) {
-    const std::string hex = tls::hmac_sha256_hex(key, text);
-    const std::string in_base64 = base64_of_hex(hex);
+    const std::string digest = tls::hmac_sha256(key, text);
     for (const std::string& signature : signatures) {
-      const bool is_hex = tls::same_secret(lower(signature), hex);
-      const bool is_base64 = tls::same_secret(signature, in_base64);
+      const bool is_hex = tls::same_secret(lower(signature), hex(digest));
+      const bool is_base64 = tls::same_secret(signature, base64(digest));
       good = good || is_hex || is_base64;
     }
   }
@@ -72,13 +72,6 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
 
 std::string header_of(const http::Request& request, std::string_view name) {
   return name.empty() ? "" : std::string{request.headers.find(name).value_or("")};
-}
-
-std::string base64_of_hex(std::string_view hex) {
-  std::string bytes;
-  for (std::size_t at = 0; at + 1 < hex.size(); at += 2)
-    bytes += http::percent_decode("%" + std::string{hex.substr(at, 2)}).value();
-  return base64(bytes);
 }
 
 std::string random_id() {

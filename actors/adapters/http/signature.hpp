@@ -27,8 +27,6 @@ struct SignatureRules {
 
 // Returns the value of a request's header, or "" if the header is missing or `name` is empty.
 std::string header_of(const http::Request& request, std::string_view name);
-// Converts a digest from hexadecimal to base64.
-std::string base64_of_hex(std::string_view hex);
 // Returns 32 random hexadecimal digits.
 std::string random_id();
 

@@ -1,12 +1,12 @@
 #include "actors/adapters/mqtt/arrivals.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "actors/adapters/mqtt/counter_series.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/position_extension.hpp"
 
@@ -23,21 +23,26 @@ constexpr std::size_t small_position_bytes = 4096;
 constexpr std::size_t position_bytes_per_ms = 16;
 constexpr Millis collect_max{1000};
 
-bool number_of(const json::Value* value, std::uint64_t& number) {
-  if (value == nullptr || !value->is(json::Type::number)) return false;
-  const std::string& text = value->text();
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size();
-}
+// A session is stored as [bdSeq, birth time, ended].
+constexpr json::Form<Session> session_form{
+    [](const Session& session) {
+      return json::Value::array(
+          {json::write(session.bd_seq), json::write(session.birth), json::write(session.ended)});
+    },
+    [](const json::Value& value, Session& session) {
+      const auto items = json::read<json::Array>(value);
+      if (items.size() != 3) return false;
+      const auto bd_seq = json::read_strictly<std::uint64_t>(items[0], "bdSeq");
+      const auto birth = json::read_strictly<std::uint64_t>(items[1], "birth");
+      if (!bd_seq || !birth || !items[2].is(json::Type::boolean)) return false;
+      session = {*bd_seq, *birth, items[2].as_boolean()};
+      return true;
+    }};
 
-bool read_session(const json::Value& value, Session& session) {
-  if (!value.is(json::Type::array) || value.items().size() != 3) return false;
-  const json::Array& items = value.items();
-  if (!number_of(&items[0], session.bd_seq) || !number_of(&items[1], session.birth) ||
-      !items[2].is(json::Type::boolean))
-    return false;
-  session.ended = items[2].as_boolean();
-  return true;
+void arrival_position_fields(json::Fields& f, ArrivalPosition& position) {
+  f.required("life", position.life);
+  f.required("n", position.number);
+  f.required("nodes", position.sessions, session_form);
 }
 
 // Drops the series that changed least recently, until the rest fits into `series_bytes_max`.
@@ -82,52 +87,36 @@ SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessio
 }  // namespace
 
 Result<ArrivalPosition> parse_arrival_position(const std::string& text) {
-  ArrivalPosition position;
-  if (text.empty()) return position;
+  if (text.empty()) return ArrivalPosition{};
   const auto wrong = [&text] {
     return fail(Errc::invalid_argument,
                 "'" + text + "' is not a valid read position for an MQTT adapter");
   };
   const integration::PositionParts parts = integration::split_position(text);
-  const auto value = json::parse(parts.position);
-  if (!value || !value->is(json::Type::object)) return wrong();
-  const json::Value* life = value->find("life");
-  const json::Value* nodes = value->find("nodes");
-  if (life == nullptr || !life->is(json::Type::string) ||
-      !number_of(value->find("n"), position.number) || nodes == nullptr ||
-      !nodes->is(json::Type::object))
-    return wrong();
-  position.life = life->text();
+  const json::Value value = json::parse(parts.position).value_or(json::Value{});
+  auto position = json::read_strictly<ArrivalPosition>(value, "position", arrival_position_fields);
+  if (!position) return wrong();
+  Sessions& sessions = position->sessions;
   std::string kept;
-  for (const auto& [node, session] : nodes->members()) {
-    if (node.starts_with(rollback_node_prefix))
-      kept = node.substr(rollback_node_prefix.size());
-    else if (!read_session(session, position.sessions[node]))
-      return wrong();
+  const auto fake = sessions.lower_bound(std::string{rollback_node_prefix});
+  if (fake != sessions.end() && fake->first.starts_with(rollback_node_prefix)) {
+    kept = fake->first.substr(rollback_node_prefix.size());
+    sessions.erase(fake);
   }
   if (parts.extension.empty()) {
-    position.series = series_after_rollback(kept, position.sessions);
+    position->series = series_after_rollback(kept, sessions);
   } else {
     const auto series = json::parse(parts.extension);
     if (!series || !series->is(json::Type::object)) return wrong();
-    position.series = {series->members().begin(), series->members().end()};
+    position->series = {series->members().begin(), series->members().end()};
   }
   return position;
 }
 
 std::string to_string(const ArrivalPosition& position) {
-  json::Value value = json::Value::object();
-  value.set("life", json::Value::string(position.life));
-  value.set("n", json::Value::number(position.number));
-  json::Value nodes = json::Value::object();
-  for (const auto& [node, session] : position.sessions)
-    nodes.set(node, json::Value::array({json::Value::number(session.bd_seq),
-                                        json::Value::number(session.birth),
-                                        json::Value::boolean(session.ended)}));
-  value.set("nodes", std::move(nodes));
-  if (position.series.empty()) return json::to_text(value);
-  const json::Value series = json::Value::object({position.series.begin(), position.series.end()});
-  return integration::join_position({json::to_text(value), json::to_text(series)});
+  std::string text = json::to_text(json::write(position, arrival_position_fields));
+  if (position.series.empty()) return text;
+  return integration::join_position({text, json::to_text(json::write(position.series))});
 }
 
 Millis collect_time_after(const integration::Page& page) {

@@ -15,8 +15,8 @@
 #include "actors/adapters/mqtt/counter_series.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "actors/adapters/common/conversions.hpp"
 #include "runtime/base/json_members.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -54,18 +54,13 @@ std::optional<Decimal> wrapped_range(const Decimal& before, const CounterReading
   return step > Decimal{} && step <= step_max ? std::optional{range} : std::nullopt;
 }
 
-std::uint64_t unsigned_in(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 // Parses a session in the form "<bdSeq>@<birth time>".
 std::optional<Session> session_at(const json::Value& object, std::string_view name) {
   const std::string text = json::text_of(object, name);
   const std::size_t at = text.find('@');
   if (at == std::string::npos) return std::nullopt;
-  return Session{unsigned_in(text), unsigned_in(std::string_view{text}.substr(at + 1)), false};
+  return Session{.bd_seq = leading_number<std::uint64_t>(text),
+                 .birth = leading_number<std::uint64_t>(text.substr(at + 1))};
 }
 
 }  // namespace

@@ -4,13 +4,11 @@
 #include "actors/adapters/web/transport.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/hub/missing_declarations.hpp"
-#include "runtime/sys/file.hpp"
 
 namespace mainstay::adapters::mqtt {
 
 namespace {
 
-constexpr std::size_t password_bytes_max = 4096;
 constexpr std::size_t client_id_bytes_max = 200;
 
 // Reads an MQTT topic. With `filter`, it may contain wildcards.
@@ -90,14 +88,6 @@ ListRule read_list(Settings& from) {
   return rule;
 }
 
-Result<void> read_password(LinkOptions& link, const std::string& path) {
-  if (path.empty()) return {};
-  TRY_ASSIGN(std::string text, sys::read_text_file(path, password_bytes_max));
-  while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
-  link.password = std::move(text);
-  return {};
-}
-
 }  // namespace
 
 Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
@@ -139,7 +129,9 @@ Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
   if (!settings.counters.empty() && settings.groups.empty())
     from.wrong("groups", "is required. List the Sparkplug groups whose counters the adapter reads");
   TRY(from.done());
-  TRY(read_password(link, password_file));
+  if (!password_file.empty()) {
+    TRY_ASSIGN(link.password, read_secret(password_file));
+  }
   TRY(missing.check());
   return settings;
 }

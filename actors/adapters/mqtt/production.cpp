@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/ids.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -95,11 +96,7 @@ void set_unreadable_body(RawMessage& message, std::string_view bytes) {
   };
   const bool plain = std::ranges::all_of(bytes, is_plain);
   message.content_type = plain ? "text/plain" : "application/octet-stream; encoding=hex";
-  message.body.clear();
-  if (plain)
-    message.body = bytes;
-  else
-    for (const char c : bytes) message.body += fmt::format("{:02x}", static_cast<unsigned char>(c));
+  message.body = plain ? std::string{bytes} : hex(bytes);
 }
 
 std::string acknowledgement_of(const ReportRule& rule, const std::string& payload,

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/hex.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/gzip.hpp"
@@ -52,12 +53,6 @@ bool is_utf8(std::string_view text) {
   return well_formed(text) == text;
 }
 
-std::string hex_text(std::string_view bytes) {
-  std::string text;
-  for (const char c : bytes) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
-  return text;
-}
-
 // Returns true if the metric's property "Quality" marks its value as unusable. The specification
 // has the codes BAD (0), GOOD (192) and STALE (500). Some gateways pass on their own codes, of
 // which the bad ones are negative.
@@ -89,9 +84,9 @@ Metric::Raw raw_of(const WireMetric& wire) {
     case WireMetric::kBooleanValue:
       return wire.boolean_value();
     case WireMetric::kStringValue:
-      return is_utf8(wire.string_value()) ? wire.string_value() : hex_text(wire.string_value());
+      return is_utf8(wire.string_value()) ? wire.string_value() : hex(wire.string_value());
     case WireMetric::kBytesValue:
-      return hex_text(wire.bytes_value());
+      return hex(wire.bytes_value());
     case WireMetric::kTemplateValue:
     case WireMetric::VALUE_NOT_SET:
       return {};
@@ -109,7 +104,7 @@ Metric metric_of_parameter(const WireParameter& wire) {
   if (wire.has_double_value()) metric.raw = wire.double_value();
   if (wire.has_boolean_value()) metric.raw = wire.boolean_value();
   if (wire.has_string_value())
-    metric.raw = is_utf8(wire.string_value()) ? wire.string_value() : hex_text(wire.string_value());
+    metric.raw = is_utf8(wire.string_value()) ? wire.string_value() : hex(wire.string_value());
   return metric;
 }
 

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/time_text.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -111,16 +112,6 @@ std::string zoned_time(const std::string& value) {
   return text;
 }
 
-std::string bytes_of_hex(std::string_view hex) {
-  std::string bytes;
-  for (std::size_t i = 0; i + 1 < hex.size(); i += 2) {
-    unsigned byte = 0;
-    std::from_chars(hex.data() + i, hex.data() + i + 2, byte, 16);
-    bytes += static_cast<char>(byte);
-  }
-  return bytes;
-}
-
 // Compares two numbers with a relative tolerance, because a database may print fewer digits of a
 // floating-point number than it stores.
 bool is_close(const std::string& a, const std::string& b) {
@@ -187,7 +178,7 @@ json::Value to_json(const Column& column, const Cell& cell) {
 Parameter parameter_of(const Column& column, const Cell& value) {
   using Binding = Parameter::Binding;
   if (column.kind == Kind::binary)
-    return {value ? Cell{bytes_of_hex(*value)} : std::nullopt, Binding::binary};
+    return {value ? Cell{bytes_of_hex(*value).value_or("")} : std::nullopt, Binding::binary};
   // Only Unicode text columns get a wide parameter. SQL Server compares a narrow column with wide
   // text by other rules than it sorts that column, so a comparison would disagree with ORDER BY.
   Parameter parameter{value,

@@ -2,13 +2,13 @@
 // never pass through floating point and characters never depend on a locale.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/adapters/common/conversions.hpp"
 #include "runtime/base/json.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -52,13 +52,6 @@ Column column_of(std::string name, std::string_view type);
 
 using Cell = std::optional<std::string>;  // A value as text, or nullopt for NULL.
 using Row = std::vector<Cell>;
-
-// Returns the number at the front of `text`, or `otherwise` if there is none.
-template <class Number>
-Number leading_number(std::string_view text, Number otherwise = 0) {
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
-}
 
 struct Parameter {
   // The parameter is passed as Unicode text (`wide`), as text in the database's own character set

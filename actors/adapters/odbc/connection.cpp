@@ -162,9 +162,9 @@ Answer Connection::in_time(Call call, Millis timeout) {
   if (answer.valid()) return answer.get();
   abandoned_.push_back(driver_);
   close();
-  return tl::unexpected(DriverFailure{std::string{timeout_state}, 0,
-                                      "the database did not respond in time (see the settings "
-                                      "'connect_timeout' and 'statement_timeout')"});
+  return std::unexpected(DriverFailure{std::string{timeout_state}, 0,
+                                       "the database did not respond in time (see the settings "
+                                       "'connect_timeout' and 'statement_timeout')"});
 }
 
 void Connection::close() {
@@ -220,7 +220,7 @@ Result<void> Connection::connect() {
       [text = std::move(text), timeout](Driver& driver) { return driver.connect(text, timeout); },
       timeout);
   if (!answer && answer.error().sqlstate.starts_with("28"))
-    rejected.reject(login, connect_failure(answer.error()).value().message);
+    rejected.reject(login, connect_failure(answer.error()).error().message);
   if (!answer) return connect_failure(answer.error());
   rejected.forget(login);
   const std::string product = answer->rows.at(0).at(0).value_or("");

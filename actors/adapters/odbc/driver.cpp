@@ -9,6 +9,7 @@
 #include <sqlext.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/utf8.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -108,13 +109,13 @@ bool has_failed(SQLRETURN result, SQLHSTMT statement, const Quirks& quirks) {
 
 // Returns the first error among the diagnostics. Warnings (SQLSTATE class 01), such as a
 // procedure's output, may precede it.
-tl::unexpected<DriverFailure> failure_at(SQLSMALLINT type, SQLHANDLE handle) {
+std::unexpected<DriverFailure> failure_at(SQLSMALLINT type, SQLHANDLE handle) {
   DriverFailure failure;
   for (DriverFailure& record : diagnostics_of(type, handle))
     if (failure.sqlstate.empty() || failure.sqlstate.starts_with("01")) failure = std::move(record);
   std::replace(failure.message.begin(), failure.message.end(), '\n', ' ');
   if (failure.message.empty()) failure.message = "the ODBC driver failed without giving a reason";
-  return tl::unexpected(std::move(failure));
+  return std::unexpected(std::move(failure));
 }
 
 // ODBC passes integer attributes as pointer values.
@@ -282,7 +283,7 @@ bool read_cell(SQLHSTMT statement, SQLUSMALLINT number, const Column& column, co
   if (column.kind == Kind::binary || column.kind == Kind::rowversion) {
     std::optional<std::vector<unsigned char>> bytes;
     if (!read_units(statement, number, SQL_C_BINARY, 0, bytes)) return false;
-    if (bytes) cell = fmt::format("{:02x}", fmt::join(*bytes, ""));
+    if (bytes) cell = hex(std::string{bytes->begin(), bytes->end()});
     return true;
   }
   if (quirks.cuts_at_nul && (column.type == "text" || column.type.starts_with("character"))) {

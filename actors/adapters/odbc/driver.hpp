@@ -3,12 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
-
-#include <tl/expected.hpp>
 
 #include "actors/adapters/odbc/column.hpp"
 #include "runtime/base/time.hpp"
@@ -35,7 +34,7 @@ struct DriverFailure {
   std::string message;
 };
 
-using Answer = tl::expected<Rows, DriverFailure>;
+using Answer = std::expected<Rows, DriverFailure>;
 
 // The databases and drivers that need special handling.
 struct Quirks {

@@ -56,8 +56,4 @@ struct PollPosition {
 Result<PollPosition> parse_poll_position(const std::string& text, const std::vector<Poll>& polls);
 std::string to_string(const PollPosition& position);
 
-// These two convert between a list of strings and a JSON array. A null pointer gives an empty list.
-json::Value texts_value(const std::vector<std::string>& texts);
-std::vector<std::string> texts_in(const json::Value* array);
-
 }  // namespace mainstay::adapters::odbc

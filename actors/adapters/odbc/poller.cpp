@@ -28,6 +28,7 @@
 
 #include "actors/adapters/common/settings.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -419,11 +420,12 @@ Result<integration::Page> Poller::backfill(const integration::Range& range,
     return fail(Errc::invalid_argument,
                 "the adapter definition has no [[settings.poll]] table for messages of type '" +
                     range.type + "'");
-  TRY_ASSIGN(const json::Value after, json::parse(position.empty() ? "[]" : position));
+  TRY_ASSIGN(const json::Value saved, json::parse(position.empty() ? "[]" : position));
+  const auto after = json::read<std::vector<std::string>>(saved);
   TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, *poll));
   TRY_ASSIGN(const Filter filter, past_rows(*poll, table, range));
-  TRY_ASSIGN(RowPage rows, table.page(filter, RowOrder::by_key, texts_in(&after), messages_max));
-  integration::Page page{{}, json::to_text(texts_value(rows.after)), !rows.after.empty()};
+  TRY_ASSIGN(RowPage rows, table.page(filter, RowOrder::by_key, after, messages_max));
+  integration::Page page{{}, json::to_text(json::write(rows.after)), !rows.after.empty()};
   for (PolledRow& row : rows.rows) page.messages.push_back(std::move(row.message));
   return page;
 }

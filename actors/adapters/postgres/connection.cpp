@@ -257,17 +257,17 @@ std::optional<SqlFailure> Connection::Impl::prepare_session() {
 Answer Connection::Impl::exchange() {
   const MonotonicTime deadline = sys::monotonic_now() + options.statement_timeout + grace;
   while (const int left = PQflush(handle.get())) {
-    if (left < 0) return tl::unexpected(broken());
-    if (!wait_for(handle.get(), POLLIN | POLLOUT, deadline)) return tl::unexpected(broken(true));
-    if (PQconsumeInput(handle.get()) == 0) return tl::unexpected(broken());
+    if (left < 0) return std::unexpected(broken());
+    if (!wait_for(handle.get(), POLLIN | POLLOUT, deadline)) return std::unexpected(broken(true));
+    if (PQconsumeInput(handle.get()) == 0) return std::unexpected(broken());
   }
   Answer answer{Table{}};
   while (true) {
     while (PQisBusy(handle.get()) != 0) {
-      if (!wait_for(handle.get(), POLLIN, deadline)) return tl::unexpected(broken(true));
+      if (!wait_for(handle.get(), POLLIN, deadline)) return std::unexpected(broken(true));
       // A result that the server sent before it disconnected must still be read.
       if (PQconsumeInput(handle.get()) == 0 && PQisBusy(handle.get()) != 0)
-        return tl::unexpected(broken());
+        return std::unexpected(broken());
     }
     const ResultHandle result{PQgetResult(handle.get())};
     if (!result) break;
@@ -275,7 +275,7 @@ Answer Connection::Impl::exchange() {
     if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
       if (answer) answer = result_table(result.get());
     } else if (answer) {
-      answer = tl::unexpected(failure_of(result.get()));
+      answer = std::unexpected(failure_of(result.get()));
     }
   }
   if (PQstatus(handle.get()) == CONNECTION_BAD) handle.reset();
@@ -290,14 +290,14 @@ Connection::~Connection() = default;
 
 Answer Connection::run(const Statement& statement) {
   if (!impl_->handle) {
-    if (auto failure = impl_->connect()) return tl::unexpected(std::move(*failure));
+    if (auto failure = impl_->connect()) return std::unexpected(std::move(*failure));
   }
   std::vector<const char*> values;
   values.reserve(statement.values.size());
   for (const auto& value : statement.values) values.push_back(value ? value->c_str() : nullptr);
   if (PQsendQueryParams(impl_->handle.get(), statement.sql.c_str(), static_cast<int>(values.size()),
                         nullptr, values.data(), nullptr, nullptr, 0) == 0)
-    return tl::unexpected(impl_->broken());
+    return std::unexpected(impl_->broken());
   return impl_->exchange();
 }
 

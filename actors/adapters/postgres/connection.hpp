@@ -6,13 +6,12 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
-
-#include <tl/expected.hpp>
 
 #include "actors/adapters/postgres/statements.hpp"
 #include "actors/adapters/sql/sqlstate.hpp"
@@ -36,7 +35,7 @@ inline std::string text_in(const Table::Row& row, std::size_t column) {
   return row.at(column).value_or("");
 }
 
-using Answer = tl::expected<Table, SqlFailure>;
+using Answer = std::expected<Table, SqlFailure>;
 
 struct ConnectionOptions {
   // `conninfo` is a libpq connection string. `application` is the name that the server shows for

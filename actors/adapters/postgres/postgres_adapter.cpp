@@ -112,7 +112,7 @@ class PostgresAdapter final : public Adapter,
             settings_.statement_timeout};
   }
 
-  tl::expected<ColumnTypes, SqlFailure> types_of(const InboxTable& inbox);
+  std::expected<ColumnTypes, SqlFailure> types_of(const InboxTable& inbox);
   Result<std::optional<json::Value>> stored(const InboxTable& inbox, const Effect& effect,
                                             const ColumnTypes& types);
   std::optional<EffectResult> try_insert(const InboxTable& inbox, const Effect& effect);
@@ -151,11 +151,11 @@ Result<bool> PostgresAdapter::wait_for_news(Millis longest) {
 
 // Queries the types of the table's columns for check_exact(). They are not cached, because with an
 // outdated type the check would miss that a narrowed column rounds the value.
-tl::expected<ColumnTypes, SqlFailure> PostgresAdapter::types_of(const InboxTable& inbox) {
+std::expected<ColumnTypes, SqlFailure> PostgresAdapter::types_of(const InboxTable& inbox) {
   ColumnTypes types;
   if (inbox.columns.empty()) return types;
   const Answer answer = calls_.run(column_types(inbox));
-  if (!answer) return tl::unexpected(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   for (const Table::Row& row : answer->rows) types.emplace(text_in(row, 0), text_in(row, 1));
   return types;
 }

@@ -66,7 +66,7 @@ Value reference_to(std::string_view model, Id id) {
 
 Id referred(const std::string& reference) {
   const auto comma = reference.find(',');
-  return comma == std::string::npos ? 0 : number_from<Id>(reference.substr(comma + 1));
+  return comma == std::string::npos ? 0 : leading_number<Id>(reference.substr(comma + 1));
 }
 
 void set_lot(Value& values, Id lot) {

@@ -189,7 +189,7 @@ Result<Effects::Line> Effects::line_of(const Value& given, std::string_view loca
                                             " items with the code " + line.item +
                                             ", but exactly one is required");
   line.product = id_of(products[0]);
-  line.origin = number_from<Id>(text_at(given, "/order_line"));
+  line.origin = leading_number<Id>(text_at(given, "/order_line"));
   line.unit = line.item_unit = id_at(products[0], "default_uom");
   std::string digits = text_at(products[0], "/default_uom/digits");
   const std::string unit = text_at(given, "/unit");
@@ -204,7 +204,7 @@ Result<Effects::Line> Effects::line_of(const Value& given, std::string_view loca
     digits = text_at(units[0], "/digits");
   }
   TRY_ASSIGN(line.quantity, amount(given, "/quantity"));
-  const auto exact = line.quantity.rescaled(number_from<unsigned>(digits));
+  const auto exact = line.quantity.rescaled(leading_number<unsigned>(digits));
   if (!exact)
     return fail(Errc::invalid_argument,
                 "the quantity " + line.quantity.to_string() + " of item " + line.item +
@@ -231,10 +231,10 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   const std::size_t target = id_of(units[0]) == unit ? 0 : 1;
   const Value &from = units[1 - target], &to = units[target];
   // The ERP's factors are floating-point numbers with 12 decimal places.
-  const double ratio =
-      number_from<double>(text_at(from, "/factor")) / number_from<double>(text_at(to, "/factor"));
-  const double exact = number_from<double>(line.quantity.to_string()) * ratio;
-  const int places = number_from<std::uint8_t>(text_at(to, "/digits"));
+  const double ratio = leading_number<double>(text_at(from, "/factor")) /
+                       leading_number<double>(text_at(to, "/factor"));
+  const double exact = leading_number<double>(line.quantity.to_string()) * ratio;
+  const int places = leading_number<std::uint8_t>(text_at(to, "/digits"));
   const std::string digits = fmt::format("{:.{}f}", exact, places);
   // The conversion counts as exact if rounding to the target unit changes it by no more than
   // floating-point error. A quantity with six decimal places gets half a unit of its last place as
@@ -242,7 +242,7 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   // dozen.
   const double rounding = line.quantity.scale() == 6 ? ratio * 5e-7 : 0;
   if (id_at(from, "category") == id_at(to, "category") && std::isnormal(ratio) &&
-      std::abs(number_from<double>(digits) - exact) <= exact * 1e-9 + rounding)
+      std::abs(leading_number<double>(digits) - exact) <= exact * 1e-9 + rounding)
     return Decimal::parse(digits);
   return fail(
       Errc::invalid_argument,
@@ -326,7 +326,7 @@ Result<void> Effects::set_date(Value& values, const std::string& field, const Va
   }
   if (!days.empty()) {
     TRY_ASSIGN(const Value today, rpc_.call("ir.date", "today", {}));
-    if (days.contains(text_at(today, ""))) return {};
+    if (today.is(json::Type::string) && days.contains(today.text())) return {};
   }
   return fail(Errc::invalid_argument,
               fmt::format("the date {} is {}. Convert it to YYYY-MM-DD with $date in the mapping",

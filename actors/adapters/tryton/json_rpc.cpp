@@ -10,6 +10,7 @@
 #include "actors/adapters/http/gateways.hpp"
 #include "runtime/base/base64.hpp"
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/http_date.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -114,27 +115,12 @@ Error error_of_status(const http::Reply& reply, bool reading) {
 }  // namespace
 
 Result<Url> parse_url(std::string_view url) {
-  Url parsed;
-  Failure wrong = fail(Errc::invalid_argument,
-                       "expected http://host:port/database/ or https://host:port/database/");
-  for (const std::string_view scheme : {"http://", "https://"}) {
-    if (!url.starts_with(scheme)) continue;
-    parsed.tls = scheme == "https://";
-    url.remove_prefix(scheme.size());
-    const auto slash = url.find('/');
-    if (slash == std::string_view::npos) return wrong;
-    std::string host{url.substr(0, slash)};
-    // Adds the default port if there is none. A host that ends in "]" is an IPv6 address without a
-    // port.
-    if (host.rfind(':') == std::string::npos || host.back() == ']')
-      host += parsed.tls ? ":443" : ":80";
-    TRY_ASSIGN(parsed.endpoint, config::parse_endpoint(host));
-    parsed.database = url.substr(slash + 1);
-    if (parsed.database.ends_with('/')) parsed.database.pop_back();
-    if (parsed.database.empty() || parsed.database.find('/') != std::string::npos) return wrong;
-    return parsed;
-  }
-  return wrong;
+  const auto server = adapters::parse_url(url);
+  // The path must consist of exactly one segment.
+  if (!server || server->path.rfind('/') != 0)
+    return fail(Errc::invalid_argument,
+                "expected http://host:port/database/ or https://host:port/database/");
+  return Url{server->tls, server->endpoint, server->path.substr(1)};
 }
 
 Verdict verdict_of(Errc code) {

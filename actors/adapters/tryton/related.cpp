@@ -42,7 +42,7 @@ std::vector<std::string> related_fields(std::string_view model) {
 
 // The ERP's quantities and factors are floating-point numbers.
 double float_at(const Value& row, std::string_view pointer) {
-  return number_from<double>(text_at(row, pointer));
+  return leading_number<double>(text_at(row, pointer));
 }
 
 // Returns the size of each other unit in the item's unit category, measured in the item's default
@@ -56,7 +56,7 @@ Value sizes_of_units(const Value& item) {
     const double size = float_at(unit, "/factor") / float_at(item, "/default_uom/factor");
     std::string digits = fmt::format("{:.9f}", size);
     if (id_of(unit) == id_at(item, "default_uom") || !std::isnormal(size) ||
-        std::abs(float_at(text(digits), "") - size) > size * 1e-13)
+        std::abs(leading_number<double>(digits) - size) > size * 1e-13)
       continue;
     digits.erase(digits.find_last_not_of('0') + 1);
     if (digits.ends_with('.')) digits.pop_back();

@@ -1,7 +1,6 @@
 #include "actors/adapters/tryton/values.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <ranges>
 
 #include <fmt/format.h>
@@ -23,9 +22,7 @@ constexpr unsigned unit_digits_max = 12;  // A unit with more decimal places is 
 
 // Parses the `size` characters at offset `at` as a number. Returns -1 if there is none.
 int number_in(std::string_view text, std::size_t at, std::size_t size) {
-  int value = -1;
-  if (at + size <= text.size()) std::from_chars(text.data() + at, text.data() + at + size, value);
-  return value;
+  return at + size <= text.size() ? leading_number(text.substr(at, size), -1) : -1;
 }
 
 std::string day_of(const Value& value) {
@@ -191,7 +188,7 @@ Value decode(const Value& value) {
 Id id_at(const Value& row, std::string_view name) {
   const Value* found = row.find(name);
   if (found != nullptr && found->is(Type::object)) found = found->find("id");
-  return found != nullptr && found->is(Type::number) ? number_from<Id>(found->text()) : 0;
+  return found != nullptr && found->is(Type::number) ? leading_number<Id>(found->text()) : 0;
 }
 
 Id id_of(const Value& row) {
@@ -205,14 +202,8 @@ Ids ids_of(const json::Array& rows) {
 Ids ids_at(const Value& row, std::string_view name) {
   Ids all;
   for (const Value& item : json::items_at(row, name))
-    all.push_back(item.is(Type::number) ? number_from<Id>(item.text()) : 0);
+    all.push_back(item.is(Type::number) ? leading_number<Id>(item.text()) : 0);
   return all;
-}
-
-std::string text_at(const Value& row, std::string_view pointer) {
-  const Value* found = json::find(row, pointer);
-  const bool readable = found != nullptr && (found->is(Type::string) || found->is(Type::number));
-  return readable ? found->text() : "";
 }
 
 bool is_true(const Value& value) {

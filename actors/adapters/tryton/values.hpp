@@ -5,7 +5,6 @@
 // sort correctly as strings.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -13,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/adapters/common/conversions.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
@@ -22,14 +22,6 @@ namespace mainstay::adapters::tryton {
 
 using Id = std::int64_t;
 using Ids = std::vector<Id>;
-
-// Returns the number at the start of the text, or 0 if there is none.
-template <typename Number>
-Number number_from(std::string_view digits) {
-  Number value = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return value;
-}
 
 // --- to the ERP ---
 
@@ -65,8 +57,6 @@ Ids ids_of(const json::Array& rows);
 Id id_at(const json::Value& row, std::string_view name);
 // Returns the IDs in the list field `name`.
 Ids ids_at(const json::Value& row, std::string_view name);
-// Returns the text of the string or number at `pointer`, or "" if there is neither.
-std::string text_at(const json::Value& row, std::string_view pointer);
 bool is_true(const json::Value& value);
 
 // Rounds a floating-point quantity to the decimal places of its unit. For example,

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/hex.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/remote/curl_handle.hpp"
@@ -101,11 +102,10 @@ bool has_control_character(std::string_view value) {
 }
 
 std::string valid_target(std::string_view target) {
-  constexpr std::string_view hex = "0123456789abcdefABCDEF";
   std::string valid;
   for (std::size_t at = 0; at < target.size(); ++at) {
     const bool is_escape = target[at] == '%' && at + 2 < target.size() &&
-                           target.substr(at + 1, 2).find_first_not_of(hex) == target.npos;
+                           bytes_of_hex(target.substr(at + 1, 2)).has_value();
     valid += is_escape ? "%" : percent_encode(target.substr(at, 1), "!$&'()*+,;=:@/?");
   }
   return valid;

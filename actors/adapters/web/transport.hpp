@@ -18,6 +18,17 @@ namespace mainstay::adapters {
 // Returns whether a header's value has a character that RFC 9110, 5.5, forbids there.
 bool has_control_character(std::string_view value);
 
+struct HttpUrl {
+  bool tls = false;
+  config::Endpoint endpoint;
+  std::string path;  // The base path, such as "" or "/api".
+};
+// Errors: invalid_argument.
+Result<HttpUrl> parse_url(std::string_view text);
+// Returns the part of an absolute URL after its host and port. That part may have any characters,
+// because valid_target() encodes them later.
+std::string_view target_in(std::string_view url);
+
 // The files are read when they are needed, so they may be replaced while the adapter runs.
 struct TransportOptions {
   // The only CAs to trust. If empty, the system's CAs are trusted.

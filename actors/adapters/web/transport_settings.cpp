@@ -1,7 +1,11 @@
-// Reads the adapter settings for TLS and proxies into the TransportOptions of transport.hpp.
+// Reads the adapter settings for URLs, TLS and proxies into the types of transport.hpp.
+#include <algorithm>
 #include <filesystem>
 
 #include "actors/adapters/web/transport.hpp"
+#include "runtime/base/ascii.hpp"
+#include "runtime/base/url.hpp"
+#include "runtime/config/values.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tls/api_context.hpp"
 
@@ -28,6 +32,24 @@ void take_proxy(Settings& settings, const std::string& directory, TransportOptio
 }
 
 }  // namespace
+
+std::string_view target_in(std::string_view url) {
+  return url.substr(std::min(url.find_first_of("/?", url.find("//") + 2), url.size()));
+}
+
+Result<HttpUrl> parse_url(std::string_view text) {
+  const std::string_view target = target_in(text);
+  const auto origin = split_url(text.substr(0, text.size() - target.size()));
+  if (!origin || !origin->is_http() || origin->has_fragment)
+    return fail(Errc::invalid_argument, "expected http://host[:port][/path] or https://...");
+  if (origin->has_credentials)
+    return fail(Errc::invalid_argument,
+                "the URL must not contain credentials. Set 'user' and 'password_file' instead, or "
+                "set 'token_file'");
+  TRY_ASSIGN(config::Endpoint endpoint, config::parse_endpoint(lower(origin->address())));
+  const std::string_view path = target.substr(0, target.find_last_not_of('/') + 1);
+  return HttpUrl{origin->is_https(), std::move(endpoint), std::string{path}};
+}
 
 std::string take_file(Settings& settings, const std::string& directory, std::string_view name) {
   const std::string text = settings.text(name, "");

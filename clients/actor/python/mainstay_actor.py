@@ -209,7 +209,7 @@ class Turn:
         wanted = _LISTED_MAX if limit is None else limit
         response = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=wanted)
         page = Turn.Page(self._records(response))
-        page.more = response.get("more", len(page) == wanted)  # Release 0.7.0 does not tell.
+        page.more = response["more"]
         if page.more and limit is None:
             self._end("failed", f"more than 200 records of '{collection}' match. To read a page, give list a limit (at {_calling_line()})")
         return page
@@ -435,7 +435,7 @@ def serve(*kinds: Kind) -> NoReturn:
     start = receive(b'{"tool":' if _IS_FOR_TOOL else b"")
     settings = loads(start["settings"])
     kind = next((one for one in kinds if one.name == start["kind"]), Kind(""))
-    # A node of release 0.7.0 watches these files. Later releases watch the whole directory. The tool selects the ones to deploy.
+    # The tool selects the files to deploy from these.
     paths = {str(getattr(module, "__file__", "")) for module in list(sys.modules.values())}
     files = sorted(path for path in paths if (_IS_FOR_TOOL or path.startswith(sys.path[0] + os.sep)) and "site-packages" not in path)
     request = ask({"protocol": 1, "groups": True, "methods": list(kind.handlers), "files": files, "data": _start_data.close()})

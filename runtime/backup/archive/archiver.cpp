@@ -2,18 +2,14 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 #include <utility>
 
 #include "runtime/backup/archive/mark.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/backup/survey.hpp"
-#include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/record/rows.hpp"
-#include "runtime/upgrade/plan.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::backup {
@@ -49,20 +45,6 @@ bool has_only_bookkeeping_after(const record::StateReader& view, record::Revisio
     return is_bookkeeping;
   });
   return is_bookkeeping;
-}
-
-// Returns true if the members run different releases, or are about to.
-bool is_switching_releases(const record::StateReader& view, const consensus::Membership& nodes) {
-  std::set<std::string> releases;
-  for (const consensus::Member& member : nodes.members)
-    if (const auto host =
-            record::find_value(view, upgrade::rows, upgrade::node_key(member.id.value)))
-      releases.insert(text_of(*host, "release"));
-  if (releases.size() > 1) return true;
-  const auto row = record::find_value(view, upgrade::rows, upgrade::plan_key);
-  if (!row) return false;
-  const auto plan = upgrade::plan_of(*row);
-  return plan && plan->is_open() && plan->state != upgrade::State::soaking;
 }
 
 // Returns false if the entries are only state hash checks and term changes, which a restore does
@@ -153,9 +135,6 @@ bool Archiver::can_wait(const record::StateReader& view, const Goal& applied) co
                          applied.revision - reached_->revision <= waiting_commits_max &&
                          reached_->revision >= view.counters().floor;
   if (!is_recent || !has_only_bookkeeping_after(view, examined_.revision)) return false;
-  // A node of an older release would report waiting heartbeats as writes without a backup.
-  const auto nodes = parts_.node->log().membership_at(applied.entry);
-  if (is_switching_releases(view, nodes.value_or(consensus::Membership{}))) return false;
   if (applied.entry == examined_.entry) return true;
   const auto entries =
       parts_.node->log().read(examined_.entry + 1, applied.entry + 1, parts_.file_bytes);

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/mutant.hpp"
 
 namespace mainstay::backup {
@@ -19,29 +19,24 @@ bool is_among(const std::vector<std::string>& all, const std::string& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
 }
 
+void remembered_fields(json::Fields& f, Remembered& remembered) {
+  f("id", remembered.repository);
+  f("claim", remembered.claim);
+  f("writers", remembered.writers);
+  f.optional("foreign_segment", remembered.foreign_segment);
+  f.optional("needs_backup", remembered.needs_backup);
+}
+
 }  // namespace
 
 json::Value Remembered::to_value() const {
-  json::Array tokens;
-  for (const std::string& writer : writers) tokens.push_back(json::Value::string(writer));
-  json::Value value = json::Value::object({{"id", json::Value::string(repository)},
-                                           {"claim", json::Value::number(claim)},
-                                           {"writers", json::Value::array(std::move(tokens))}});
-  if (!foreign_segment.empty()) value.set("foreign_segment", json::Value::string(foreign_segment));
-  if (needs_backup) value.set("needs_backup", json::Value::boolean(true));
-  return value;
+  return json::write(*this, remembered_fields);
 }
 
 Remembered Remembered::of(const json::Value* value, Index head) {
   Remembered remembered;
   remembered.head = head;
-  if (value == nullptr) return remembered;
-  remembered.repository = text_of(*value, "id");
-  remembered.foreign_segment = text_of(*value, "foreign_segment");
-  remembered.needs_backup = json::flag_at(*value, "needs_backup");
-  remembered.claim = json::number_at(*value, "claim");
-  for (const json::Value& writer : json::items_at(*value, "writers"))
-    remembered.writers.push_back(writer.text());
+  if (value != nullptr) json::read_into(*value, remembered, remembered_fields);
   return remembered;
 }
 

@@ -9,6 +9,7 @@
 #include "runtime/backup/format/codings.hpp"
 #include "runtime/backup/format/crypto.hpp"
 #include "runtime/base/assert.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace mainstay::backup {
 
@@ -129,7 +130,7 @@ std::string wrapping_nonce() {
 }
 
 std::string mac_of(std::string_view file_key, std::string_view covered) {
-  return crypto::hmac_sha256(crypto::hkdf_sha256(file_key, {}, "header"), covered);
+  return tls::hmac_sha256(crypto::hkdf_sha256(file_key, {}, "header"), covered);
 }
 
 // Decrypts the file's key from an X25519 stanza. Returns nullopt if none of the `keys` fits.

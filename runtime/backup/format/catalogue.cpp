@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/backup/format/json_forms.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 
@@ -90,28 +91,48 @@ Result<std::optional<json::Value>> get_document(Storage& storage, const std::str
   return std::optional{json::Value::object()};
 }
 
-json::Value string_array(const std::vector<std::string>& texts) {
-  json::Array items;
-  for (const std::string& text : texts) items.push_back(json::Value::string(text));
-  return json::Value::array(std::move(items));
+auto contents_form(ClusterId cluster) {
+  return [cluster](json::Fields& f, SetContents& contents) {
+    f("recipients", contents.recipients);
+    f("rescue", contents.is_rescue);
+    std::string full = contents.full ? contents.full->text() : "";
+    f("full", full);
+    if (f.is_reading()) contents.full = SetName::parse(cluster, full);
+    f("files", contents.files, [](json::Fields& item, std::pair<std::string, FileEntry>& file) {
+      file_entry_fields(item, file.second);
+      item("name", file.first);
+    });
+  };
 }
 
-std::vector<std::string> strings_at(const json::Value& object, std::string_view name) {
-  std::vector<std::string> texts;
-  for (const json::Value& item : json::items_at(object, name))
-    if (item.is(json::Type::string)) texts.push_back(item.text());
-  return texts;
+// The claim's number is in the name of its file.
+void claim_fields(json::Fields& f, Claim& claim) {
+  f("writer", claim.writer);
+  f("recipients", claim.recipients);
+  f("backups_from", claim.sets_from);
+  f("members", claim.members);
 }
 
-json::Value checksum_document(const FileEntry& file) {
-  return json::Value::object({{"bytes", json::Value::number(file.bytes)},
-                              {"xxh3_128", json::Value::string(hex_of(file.hash))}});
+void cluster_position_fields(json::Fields& f, ClusterId& cluster, Position& position) {
+  f("cluster", cluster.words, as_hex_words);
+  f("entry", position.entry);
+  f("revision", position.revision);
 }
 
-std::optional<FileEntry> checksum_in(const json::Value& document) {
-  const auto hash = words_of_hex(text_of(document, "xxh3_128"));
-  if (!hash) return std::nullopt;
-  return FileEntry{json::number_at(document, "bytes"), *hash};
+constexpr json::Form<ClusterId> as_cluster_id{
+    [](const ClusterId& id) { return as_hex_words.write(id.words); },
+    [](const json::Value& value, ClusterId& id) { return as_hex_words.read(value, id.words); }};
+
+void ancestry_fields(json::Fields& f, Ancestry& ancestry) {
+  f("ancestors", ancestry.clusters, as_cluster_id);
+  f("inherited", ancestry.inherited, cluster_position_fields);
+  f("offered", ancestry.offered, cluster_position_fields);
+}
+
+void receipt_mark_fields(json::Fields& f, Mark& mark) {
+  f("revision", mark.revision);
+  f("commit", mark.commit);
+  f("last_write", mark.last_write);
 }
 
 // Adds the receipts below `folder` to `found`, starting with the newest subfolder. `levels` is the
@@ -168,37 +189,20 @@ Result<void> write_repository_id(Storage& storage, const std::string& id) {
 }
 
 Result<void> write_contents(Storage& storage, const SetName& set, const SetContents& contents) {
-  json::Array files;
-  for (const auto& [name, file] : contents.files) {
-    files.push_back(checksum_document(file));
-    files.back().set("name", json::Value::string(name));
-  }
-  return put_document(
-      storage, set.folder() + "/" + std::string{contents_file},
-      json::Value::object(
-          {{"recipients", string_array(contents.recipients)},
-           {"rescue", json::Value::boolean(contents.is_rescue)},
-           {"full", json::Value::string(contents.full ? contents.full->text() : "")},
-           {"files", json::Value::array(std::move(files))}}));
+  return put_document(storage, set.folder() + "/" + std::string{contents_file},
+                      json::write(contents, contents_form(set.cluster)));
 }
 
 Result<std::optional<SetContents>> read_contents(Storage& storage, const SetName& set) {
   const std::string path = set.folder() + "/" + std::string{contents_file};
   TRY_ASSIGN(const auto document, get_document(storage, path));
   if (!document) return std::optional<SetContents>{};
-  SetContents contents;
-  contents.recipients = strings_at(*document, "recipients");
-  contents.is_rescue = json::flag_at(*document, "rescue");
-  contents.full = SetName::parse(set.cluster, text_of(*document, "full"));
-  const json::Array& files = json::items_at(*document, "files");
-  for (const json::Value& item : files)
-    if (const auto file = checksum_in(item))
-      contents.files.emplace_back(text_of(item, "name"), *file);
-  if (files.empty() || contents.files.size() != files.size() ||
-      // Only a differential backup, whose name has a `full_entry`, must name a full backup.
-      contents.full.has_value() != set.full_entry.has_value())
+  auto contents = json::read_strictly<SetContents>(*document, path, contents_form(set.cluster));
+  // Only a differential backup, whose name has a `full_entry`, must name a full backup.
+  if (!contents || contents->files.empty() ||
+      contents->full.has_value() != set.full_entry.has_value())
     return fail(Errc::corrupt, "'" + path + "' is corrupted");
-  return std::optional{std::move(contents)};
+  return std::optional{*std::move(contents)};
 }
 
 std::string claim_path(ClusterId cluster, const std::string& service, std::uint64_t number) {
@@ -208,10 +212,7 @@ std::string claim_path(ClusterId cluster, const std::string& service, std::uint6
 Result<void> write_claim(Storage& storage, ClusterId cluster, const std::string& service,
                          const Claim& claim) {
   return put_document(storage, claim_path(cluster, service, claim.number),
-                      json::Value::object({{"writer", json::Value::string(claim.writer)},
-                                           {"recipients", string_array(claim.recipients)},
-                                           {"backups_from", json::Value::number(claim.sets_from)},
-                                           {"members", string_array(claim.members)}}));
+                      json::write(claim, claim_fields));
 }
 
 Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster,
@@ -219,10 +220,10 @@ Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster
   TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "claim-" + service + "-"));
   if (numbers.empty()) return std::optional<Claim>{};
   TRY_ASSIGN(const auto read, get_document(storage, claim_path(cluster, service, numbers.back())));
-  const json::Value document = read.value_or(json::Value::object());
-  return std::optional{
-      Claim{numbers.back(), text_of(document, "writer"), strings_at(document, "recipients"),
-            json::number_at(document, "backups_from"), strings_at(document, "members")}};
+  Claim claim;
+  claim.number = numbers.back();
+  if (read) json::read_into(*read, claim, claim_fields);
+  return std::optional{std::move(claim)};
 }
 
 Result<ClaimsByService> read_other_claims(Storage& storage, ClusterId cluster,
@@ -292,43 +293,27 @@ Result<Index> read_pruned(Storage& storage, ClusterId cluster) {
 }
 
 json::Value to_value(const Positions& positions) {
-  json::Array items;
-  for (const auto& [cluster, position] : positions)
-    items.push_back(json::Value::object({{"cluster", json::Value::string(to_string(cluster))},
-                                         {"entry", json::Value::number(position.entry)},
-                                         {"revision", json::Value::number(position.revision)}}));
-  return json::Value::array(std::move(items));
+  return json::write(positions, cluster_position_fields);
 }
 
 void add_positions(const json::Value& object, const char* name, Positions& positions) {
-  for (const json::Value& item : json::items_at(object, name))
-    if (const auto words = words_of_hex(text_of(item, "cluster")))
-      positions[ClusterId{*words}] = {json::number_at(item, "entry"),
-                                      json::number_at(item, "revision")};
+  const json::Value* items = object.find(name);
+  if (items == nullptr) return;
+  for (const auto& [cluster, position] : json::read<Positions>(*items, cluster_position_fields))
+    if (cluster) positions[cluster] = position;
 }
 
 Result<void> write_ancestors(Storage& storage, ClusterId cluster, const Ancestry& ancestry) {
   if (ancestry.clusters.empty()) return {};
   TRY_ASSIGN(const bool is_written, has_file(storage, ancestors_path(cluster)));
   if (is_written) return {};
-  std::vector<std::string> ids;
-  ids.reserve(ancestry.clusters.size());
-  for (const ClusterId& ancestor : ancestry.clusters) ids.push_back(to_string(ancestor));
   return put_unless_present(storage, ancestors_path(cluster),
-                            json::Value::object({{"ancestors", string_array(ids)},
-                                                 {"inherited", to_value(ancestry.inherited)},
-                                                 {"offered", to_value(ancestry.offered)}}));
+                            json::write(ancestry, ancestry_fields));
 }
 
 Result<Ancestry> read_ancestors(Storage& storage, ClusterId cluster) {
   TRY_ASSIGN(const auto document, get_document(storage, ancestors_path(cluster)));
-  Ancestry ancestry;
-  if (!document) return ancestry;
-  for (const std::string& id : strings_at(*document, "ancestors"))
-    if (const auto words = words_of_hex(id)) ancestry.clusters.push_back(ClusterId{*words});
-  add_positions(*document, "inherited", ancestry.inherited);
-  add_positions(*document, "offered", ancestry.offered);
-  return ancestry;
+  return document ? json::read<Ancestry>(*document, ancestry_fields) : Ancestry{};
 }
 
 Result<void> write_copy(Storage& storage, ClusterId cluster, ClusterId copy) {
@@ -369,12 +354,9 @@ std::string receipt_path(const SegmentName& segment) {
 
 Result<void> write_receipt(Storage& storage, const SegmentName& segment,
                            const std::optional<FileEntry>& file, const std::optional<Mark>& mark) {
-  json::Value document = file ? checksum_document(*file) : json::Value::object();
-  if (mark) {
-    document.set("revision", json::Value::number(mark->revision));
-    document.set("commit", json::Value::string(mark->commit));
-    document.set("last_write", json::Value::number(mark->last_write));
-  }
+  json::Value document = json::Value::object();
+  if (file) json::write_into(document, *file, file_entry_fields);
+  if (mark) json::write_into(document, *mark, receipt_mark_fields);
   return put_unless_present(storage, receipt_path(segment), document);
 }
 
@@ -382,13 +364,14 @@ Result<std::optional<Mark>> read_mark(Storage& storage, const SegmentName& segme
   TRY_ASSIGN(const auto document, get_document(storage, receipt_path(segment)));
   if (!document || json::find(*document, "last_write", json::Type::number) == nullptr)
     return std::optional<Mark>{};
-  return std::optional{Mark{json::number_at(*document, "revision"), text_of(*document, "commit"),
-                            json::number_at(*document, "last_write")}};
+  return std::optional{json::read<Mark>(*document, receipt_mark_fields)};
 }
 
 Result<std::optional<FileEntry>> read_receipt(Storage& storage, const SegmentName& segment) {
   TRY_ASSIGN(const auto document, get_document(storage, receipt_path(segment)));
-  return document ? checksum_in(*document) : std::optional<FileEntry>{};
+  const auto file = json::read_strictly<FileEntry>(document.value_or(json::Value{}), "a receipt",
+                                                   file_entry_fields);
+  return file ? std::optional{*file} : std::optional<FileEntry>{};
 }
 
 Result<std::optional<SegmentName>> read_head(Storage& storage, ClusterId cluster) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/base64.hpp"
 
 namespace mainstay::backup {
@@ -22,32 +23,13 @@ std::uint32_t bech32_step(std::uint32_t sum, std::uint32_t digit) {
   return sum;
 }
 
-// Maps the 26 letters that start at `from` to those that start at `to`.
-std::string moved_case(std::string_view text, char from, char to) {
-  std::string moved{text};
-  for (char& c : moved)
-    if (c >= from && c < from + 26) c = static_cast<char>(c - from + to);
-  return moved;
-}
-
 }  // namespace
 
-std::string lower_case(std::string_view text) {
-  return moved_case(text, 'A', 'a');
-}
-
 std::string upper_case(std::string_view text) {
-  return moved_case(text, 'a', 'A');
-}
-
-std::string hex(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    text.append({digits[byte >> 4], digits[byte & 15]});
-  }
-  return text;
+  std::string upper{text};
+  for (char& c : upper)
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  return upper;
 }
 
 std::string base64(std::string_view bytes) {
@@ -89,23 +71,23 @@ std::string bech32(std::string_view prefix, std::string_view bytes) {
 }
 
 std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_view text) {
-  const std::string lower = lower_case(text);
-  if (text != lower && text != upper_case(text)) return std::nullopt;
+  const std::string small = lower(text);
+  if (text != small && text != upper_case(text)) return std::nullopt;
   const std::size_t begin = prefix.size() + 1;
-  if (lower.size() < begin + bech32_checksum_digits) return std::nullopt;
+  if (small.size() < begin + bech32_checksum_digits) return std::nullopt;
   std::string bytes;
   std::uint32_t word = 0;
   unsigned bits = 0;
-  for (std::size_t i = begin; i < lower.size() - bech32_checksum_digits; ++i) {
+  for (std::size_t i = begin; i < small.size() - bech32_checksum_digits; ++i) {
     // An invalid character is decoded as some digit here. The comparison below rejects it.
-    word = word << 5 | static_cast<std::uint32_t>(bech32_digits.find(lower[i]) & 31);
+    word = word << 5 | static_cast<std::uint32_t>(bech32_digits.find(small[i]) & 31);
     bits += 5;
     if (bits < 8) continue;
     bits -= 8;
     bytes += static_cast<char>(word >> bits & 0xff);
   }
   // Encoding the bytes again verifies the prefix, the digits and the checksum.
-  if (bech32(prefix, bytes) != lower) return std::nullopt;
+  if (bech32(prefix, bytes) != small) return std::nullopt;
   return bytes;
 }
 

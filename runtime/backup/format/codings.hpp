@@ -8,8 +8,6 @@
 
 namespace mainstay::backup {
 
-std::string hex(std::string_view bytes);  // The digits are in lower case.
-
 // Base64 (RFC 4648, section 4) without '=' padding.
 std::string base64(std::string_view bytes);
 std::optional<std::string> bytes_of_base64(std::string_view text);
@@ -20,8 +18,7 @@ std::optional<std::string> bytes_of_base64(std::string_view text);
 std::string bech32(std::string_view prefix, std::string_view bytes);
 std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_view text);
 
-// Return `text` in lower or upper case. Only ASCII letters are converted.
-std::string lower_case(std::string_view text);
+// Returns `text` with its ASCII letters in upper case.
 std::string upper_case(std::string_view text);
 
 }  // namespace mainstay::backup

@@ -5,10 +5,10 @@
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include "runtime/base/assert.hpp"
 #include "runtime/sys/random.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace mainstay::backup::crypto {
 
@@ -48,17 +48,6 @@ CipherPtr cipher(std::string_view key, std::string_view nonce, bool sealing) {
                                       in(nonce), sealing ? 1 : 0);
   ASSERT_MSG(ready == 1, "ChaCha20-Poly1305 is always there");
   return context;
-}
-
-// Returns the hash of `text` with the algorithm `kind`, or "" if this host's OpenSSL does not
-// permit that algorithm.
-std::string digest_of(std::string_view text, const EVP_MD* kind) {
-  std::string digest(EVP_MAX_MD_SIZE, '\0');
-  unsigned int size = 0;
-  const int done = EVP_Digest(text.data(), text.size(), out(digest), &size, kind, nullptr);
-  digest.resize(done == 1 ? size : 0);
-  if (done != 1) ERR_clear_error();
-  return digest;
 }
 
 }  // namespace
@@ -110,28 +99,9 @@ std::optional<std::string> x25519(std::string_view secret, std::string_view poin
   return std::nullopt;
 }
 
-std::string sha256(std::string_view text) {
-  std::string digest = digest_of(text, EVP_sha256());
-  ASSERT_MSG(digest.size() == key_bytes, "SHA-256 is always there");
-  return digest;
-}
-
-std::string md5(std::string_view text) {
-  return digest_of(text, EVP_md5());
-}
-
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  std::string digest(key_bytes, '\0');
-  unsigned int size = 0;
-  const unsigned char* done = HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), in(text),
-                                   text.size(), out(digest), &size);
-  ASSERT_MSG(done != nullptr && size == key_bytes, "HMAC-SHA256 is always there");
-  return digest;
-}
-
 std::string hkdf_sha256(std::string_view secret, std::string_view salt, std::string_view info) {
   // This is HKDF-Extract, followed by the first round of HKDF-Expand.
-  return hmac_sha256(hmac_sha256(salt, secret), std::string{info} + '\x01');
+  return tls::hmac_sha256(tls::hmac_sha256(salt, secret), std::string{info} + '\x01');
 }
 
 std::string seal(std::string_view key, std::string_view nonce, std::string_view text) {

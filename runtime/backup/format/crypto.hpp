@@ -1,4 +1,4 @@
-// The cryptographic primitives for the age format and for S3, implemented with OpenSSL. Byte
+// The cryptographic primitives for the age format, implemented with OpenSSL. Byte
 // sequences are passed as strings. All functions are thread-safe, and all except random_bytes() are
 // deterministic. Private to runtime/backup.
 #pragma once
@@ -30,11 +30,6 @@ std::optional<std::string> x25519(std::string_view secret, std::string_view poin
 // Returns the public key for the private key `secret`.
 std::string x25519_point(std::string_view secret);
 
-std::string sha256(std::string_view text);
-// Returns the MD5 digest, for servers that require it to detect transmission errors. Returns "" if
-// this host forbids MD5 (FIPS mode).
-std::string md5(std::string_view text);
-std::string hmac_sha256(std::string_view key, std::string_view text);
 // Returns the first 32 bytes of the output of HKDF (RFC 5869).
 std::string hkdf_sha256(std::string_view secret, std::string_view salt, std::string_view info);
 

@@ -4,6 +4,7 @@
 
 #include "runtime/backup/format/codings.hpp"
 #include "runtime/backup/format/crypto.hpp"
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/clock.hpp"
@@ -32,7 +33,7 @@ Failure bad_key_file(const sys::Path& path, const std::string& why) {
 Result<Recipient> Recipient::parse(std::string_view text) {
   // A private key gets its own error, because the general error would show the text on the screen
   // or in a log.
-  if (lower_case(text).starts_with(secret_prefix))
+  if (lower(text).starts_with(secret_prefix))
     return fail(Errc::invalid_argument,
                 "a private key was given, but a public key (age1…) is required. Copy the public "
                 "key from the comment in the key file");

@@ -105,13 +105,6 @@ Result<std::unique_ptr<SetWriter>> SetWriter::create(Storage& storage, Manifest 
   return begin(storage, std::move(about), std::move(recipients), {digest, {}, {}});
 }
 
-Result<std::unique_ptr<SetWriter>> SetWriter::create_increment(Storage& storage, Manifest about,
-                                                               std::vector<Recipient> recipients,
-                                                               const sys::Path& digest) {
-  TRY_ASSIGN(auto full, find_full(storage, digest));
-  return begin(storage, std::move(about), std::move(recipients), {digest, std::move(full), {}});
-}
-
 SetWriter::SetWriter(Storage& storage, Manifest about, std::vector<Recipient> recipients,
                      Sealer file, Options options)
     : storage_{storage},

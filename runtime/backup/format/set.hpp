@@ -51,17 +51,8 @@ class SetWriter {
   static Result<std::unique_ptr<SetWriter>> create(Storage& storage, Manifest about,
                                                    std::vector<Recipient> recipients,
                                                    const sys::Path& digest = {});
-  // Starts a differential backup, based on the full backup that `digest` describes. If the digest
-  // is missing or belongs to another repository, cluster, row format or list of recipients, a full
-  // backup is made instead. manifest().full shows which kind it is. Errors: those of create(), and
-  // corrupt as in add().
-  static Result<std::unique_ptr<SetWriter>> create_increment(Storage& storage, Manifest about,
-                                                             std::vector<Recipient> recipients,
-                                                             const sys::Path& digest);
 
-  // The options for begin(). Calling find_full() and then begin() is equivalent to
-  // create_increment(), but also allows the option `spool`. With `full` unset, begin() starts a
-  // full backup.
+  // The options for begin().
   struct Options {
     sys::Path digest;
     // The digest of the full backup on which a differential backup is based. Unset for a full
@@ -71,6 +62,9 @@ class SetWriter {
   };
   // Opens the digest. Returns nullopt unless its full backup is complete in the repository.
   static Result<std::optional<DigestReader>> find_full(Storage& storage, const sys::Path& digest);
+  // Starts a differential backup, based on `options.full`. If that is unset or belongs to another
+  // cluster, row format or list of recipients, a full backup is made instead. manifest().full shows
+  // which kind it is. Errors: those of create(), and corrupt as in add().
   static Result<std::unique_ptr<SetWriter>> begin(Storage& storage, Manifest about,
                                                   std::vector<Recipient> recipients,
                                                   Options options);

@@ -2,101 +2,64 @@
 
 #include <algorithm>
 
+#include "runtime/backup/format/json_forms.hpp"
 #include "runtime/backup/repository.hpp"
-#include "runtime/base/checksum.hpp"
-#include "runtime/base/json_members.hpp"
 
 namespace mainstay::backup {
 
 namespace {
 
-json::Value array_of_names(const std::set<std::string>& names) {
-  json::Array items;
-  for (const std::string& name : names) items.push_back(json::Value::string(name));
-  return json::Value::array(std::move(items));
+void spare_token_fields(json::Fields& f, RestorePlan::SpareToken& token) {
+  f("id", token.id);
+  f("row", token.row);
 }
 
-std::set<std::string> names_at(const json::Value& object, std::string_view field) {
-  std::set<std::string> names;
-  for (const json::Value& item : json::items_at(object, field))
-    if (item.is(json::Type::string)) names.insert(item.text());
-  return names;
+void successor_fields(json::Fields& f, ClusterSeen& successor) {
+  f("cluster", successor.cluster.words, as_hex_words);
+  f("end", successor.end);
+}
+
+void restore_plan_fields(json::Fields& f, RestorePlan& plan) {
+  f("format", plan.format);
+  f("new_cluster", plan.new_cluster.words, as_hex_words);
+  f("nodes", plan.nodes, [](json::Fields& node, std::uint64_t& id) { node("id", id); });
+  f("cluster", plan.cluster);
+  f("set", plan.set);
+  f.optional("entry", plan.entry);
+  f.optional("at", plan.at);
+  f.optional("before", plan.before);
+  f.optional("history", plan.history);
+  f("archive_end", plan.archive_end);
+  f("offered_entry", plan.offered.entry);
+  f("offered_revision", plan.offered.revision);
+  f("latest", plan.is_latest);
+  f.optional("loss", plan.loss);
+  f.optional("region", plan.region);
+  f.optional("token", plan.spare_token, spare_token_fields);
+  f.when(plan.spare_token.has_value(), "accept_loss", plan.accepts_loss);
+  f.when(plan.spare_token.has_value(), "successors", plan.successors, successor_fields);
+  f("adapters", plan.defined.adapters);
+  f("services", plan.defined.services);
 }
 
 }  // namespace
 
 std::optional<RestorePlan> restore_plan_in(const json::Value& document) {
   RestorePlan plan;
-  plan.new_cluster.words = words_of_hex(text_of(document, "new_cluster")).value_or(Hash128{});
-  for (const json::Value& node : json::items_at(document, "nodes"))
-    plan.nodes.insert(json::number_at(node, "id"));
-  plan.cluster = text_of(document, "cluster");
-  plan.set = text_of(document, "set");
-  plan.entry = json::number_at(document, "entry");
-  plan.at = text_of(document, "at");
-  plan.before = text_of(document, "before");
-  plan.history = json::number_at(document, "history");
-  plan.archive_end = json::number_at(document, "archive_end");
-  plan.is_latest = flag_at(document, "latest");
-  plan.loss = text_of(document, "loss");
-  plan.region = text_of(document, "region");
-  plan.defined = {names_at(document, "adapters"), names_at(document, "services")};
-  plan.offered = {json::number_at(document, "offered_entry"),
-                  json::number_at(document, "offered_revision")};
-  plan.format = json::number_at(document, "format");
-  plan.accepts_loss = flag_at(document, "accept_loss");
-  if (const json::Value* token = json::find(document, "token", json::Type::object);
-      token != nullptr && plan.format == 3)
-    plan.spare_token = {text_of(*token, "id"), text_of(*token, "row")};
-  for (const json::Value& item : json::items_at(document, "successors")) {
-    ClusterSeen& successor = plan.successors.emplace_back();
-    successor.cluster.words = words_of_hex(text_of(item, "cluster")).value_or(Hash128{});
-    successor.end = json::number_at(item, "end");
-    if (!successor.cluster) return std::nullopt;
-  }
+  plan.format = 0;
+  json::read_into(document, plan, restore_plan_fields);
+  if (plan.format != 3) plan.spare_token.reset();
   const bool is_known = plan.format == 1 || plan.format == 2 || plan.spare_token;
   const bool has_point = plan.entry != 0 || !plan.at.empty() || !plan.before.empty();
   if (!is_known || !plan.new_cluster || plan.cluster.empty() || plan.set.empty() || !has_point ||
-      plan.archive_end == 0)
+      plan.archive_end == 0 ||
+      std::ranges::contains(plan.successors, ClusterId{}, &ClusterSeen::cluster))
     return std::nullopt;
   return plan;
 }
 
 json::Value to_json(const RestorePlan& plan) {
-  json::Array nodes;
-  for (const std::uint64_t node : plan.nodes)
-    nodes.push_back(json::Value::object({{"id", json::Value::number(node)}}));
-  json::Value document =
-      json::Value::object({{"format", json::Value::number(plan.format)},
-                           {"new_cluster", json::Value::string(to_string(plan.new_cluster))},
-                           {"nodes", json::Value::array(std::move(nodes))},
-                           {"cluster", json::Value::string(plan.cluster)},
-                           {"set", json::Value::string(plan.set)}});
-  if (plan.entry != 0) document.set("entry", json::Value::number(plan.entry));
-  if (!plan.at.empty()) document.set("at", json::Value::string(plan.at));
-  if (!plan.before.empty()) document.set("before", json::Value::string(plan.before));
-  if (plan.history != 0) document.set("history", json::Value::number(plan.history));
-  document.set("archive_end", json::Value::number(plan.archive_end));
-  document.set("offered_entry", json::Value::number(plan.offered.entry));
-  document.set("offered_revision", json::Value::number(plan.offered.revision));
-  document.set("latest", json::Value::boolean(plan.is_latest));
-  if (!plan.loss.empty()) document.set("loss", json::Value::string(plan.loss));
-  if (!plan.region.empty()) document.set("region", json::Value::string(plan.region));
-  if (plan.spare_token) {
-    document.set("token",
-                 json::Value::object({{"id", json::Value::string(plan.spare_token->id)},
-                                      {"row", json::Value::string(plan.spare_token->row)}}));
-    document.set("accept_loss", json::Value::boolean(plan.accepts_loss));
-    json::Array successors;
-    for (const ClusterSeen& one : plan.successors)
-      successors.push_back(
-          json::Value::object({{"cluster", json::Value::string(to_string(one.cluster))},
-                               {"end", json::Value::number(one.end)}}));
-    document.set("successors", json::Value::array(std::move(successors)));
-  }
-  document.set("adapters", array_of_names(plan.defined.adapters));
-  document.set("services", array_of_names(plan.defined.services));
-  return document;
+  return json::write(plan, restore_plan_fields);
 }
 
 Result<void> check_loss_is_planned(const RestorePlan& plan, const std::string& loss) {

@@ -4,29 +4,15 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/percent.hpp"
+#include "runtime/base/url.hpp"
 
 namespace mainstay::backup {
 
 namespace {
 
-struct UrlParts {
-  std::string scheme;
-  std::string host;
-  std::string path;
-};
-
 std::optional<UrlParts> http_url_parts(std::string_view url) {
-  const bool is_secure = url.starts_with("https://");
-  if (!is_secure && !url.starts_with("http://")) return std::nullopt;
-  UrlParts parts{is_secure ? "https://" : "http://", "", ""};
-  url.remove_prefix(parts.scheme.size());
-  url = url.substr(0, url.find('?'));
-  const std::size_t slash = std::min(url.find('/'), url.size());
-  parts.host = url.substr(0, slash);
-  parts.path = url.substr(slash);
-  const std::string_view default_port = is_secure ? ":443" : ":80";
-  if (parts.host.ends_with(default_port)) parts.host.erase(parts.host.size() - default_port.size());
-  if (parts.host.empty() || parts.host.find('@') != std::string::npos) return std::nullopt;
+  auto parts = split_url(url);
+  if (!parts || !parts->is_http() || parts->has_credentials) return std::nullopt;
   return parts;
 }
 
@@ -40,14 +26,13 @@ Result<UrlParts> s3_endpoint_of(const StorageOptions& options) {
         "'" + options.url +
         "' requires a region or a server address. For AWS, set 's3_region' or use --s3-region. "
         "For another S3-compatible server, set 's3_endpoint' or use --s3-endpoint");
-  if (options.endpoint.empty())
-    return UrlParts{"https://",
-                    "s3." + options.region + ".amazonaws.com" +
-                        (options.region.starts_with("cn-") ? ".cn" : ""),
-                    ""};
+  const std::string amazon = "https://s3." + options.region + ".amazonaws.com" +
+                             (options.region.starts_with("cn-") ? ".cn" : "");
   // The error below does not quote the endpoint, because it may contain a password.
-  const auto parts = http_url_parts(options.endpoint);
+  const auto parts = http_url_parts(options.endpoint.empty() ? amazon : options.endpoint);
   if (parts && trimmed(parts->path, "/").empty()) return *parts;
+  if (options.endpoint.empty())
+    return wrong_s3_setting("'s3_region' (--s3-region) is not the name of a region");
   return wrong_s3_setting(
       "'s3_endpoint' (--s3-endpoint) is not a valid S3 endpoint. Expected https://host:port, "
       "without a user name or a path");
@@ -90,7 +75,7 @@ Result<S3Address> S3Address::of(const StorageOptions& options) {
   TRY(check_s3_options(options));
   TRY_ASSIGN(const UrlParts endpoint, s3_endpoint_of(options));
   const std::string bucket{rest.substr(0, rest.find('/'))};
-  S3Address address{endpoint.scheme, endpoint.host, "/" + percent_encode(bucket),
+  S3Address address{endpoint.scheme + "://", endpoint.authority(), "/" + percent_encode(bucket),
                     std::string{trimmed(rest.substr(bucket.size()), "/")},
                     options.region.empty() ? "us-east-1" : options.region};
   if (!address.prefix.empty()) address.prefix += '/';
@@ -123,8 +108,8 @@ std::string S3Address::path_of(const std::string& name) const {
 std::optional<S3Address> S3Address::redirected(std::string_view location,
                                                const std::string& name) const {
   const auto to = http_url_parts(location);
-  if (!to || (scheme == "https://" && to->scheme != scheme)) return std::nullopt;
-  S3Address moved{to->scheme, to->host, bucket_path, prefix, region};
+  if (!to || (scheme == "https://" && !to->is_https())) return std::nullopt;
+  S3Address moved{to->scheme + "://", to->authority(), bucket_path, prefix, region};
   const auto leads_there = [&] {
     return trimmed(moved.path_of(name), "/") == trimmed(to->path, "/");
   };

@@ -2,10 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/format/codings.hpp"
-#include "runtime/backup/format/crypto.hpp"
 #include "runtime/backup/format/short_time.hpp"
 #include "runtime/base/percent.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace mainstay::backup {
 
@@ -17,7 +16,7 @@ std::string signing_key(const std::string& secret, const std::string& day,
                         const std::string& region) {
   std::string key = "AWS4" + secret;
   for (const std::string& part : {day, region, std::string{"s3"}, std::string{"aws4_request"}})
-    key = crypto::hmac_sha256(key, part);
+    key = tls::hmac_sha256(key, part);
   return key;
 }
 
@@ -34,7 +33,7 @@ void sign(S3Request& request, const S3Credentials& credentials, const std::strin
           WallTime now) {
   const std::string time = short_time(now);
   const std::string day = time.substr(0, 8);
-  const std::string content_hash = hex(crypto::sha256(request.body));
+  const std::string content_hash = tls::sha256_hex(request.body);
   request.headers["x-amz-date"] = time;
   request.headers["x-amz-content-sha256"] = content_hash;
   if (!credentials.session_token.empty())
@@ -49,9 +48,9 @@ void sign(S3Request& request, const S3Credentials& credentials, const std::strin
                                             request.query_text(), lines, names, content_hash);
   const std::string scope = day + "/" + region + "/s3/aws4_request";
   const std::string to_sign =
-      fmt::format("{}\n{}\n{}\n{}", algorithm, time, scope, hex(crypto::sha256(canonical)));
+      fmt::format("{}\n{}\n{}\n{}", algorithm, time, scope, tls::sha256_hex(canonical));
   const std::string signature =
-      hex(crypto::hmac_sha256(signing_key(credentials.secret, day, region), to_sign));
+      tls::hmac_sha256_hex(signing_key(credentials.secret, day, region), to_sign);
   request.headers["authorization"] =
       fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", algorithm,
                   credentials.key_id, scope, names, signature);

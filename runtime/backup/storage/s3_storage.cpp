@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "runtime/backup/format/codings.hpp"
-#include "runtime/backup/format/crypto.hpp"
 #include "runtime/backup/storage/s3_client.hpp"
 #include "runtime/backup/storage/s3_listing.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/base64.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/tls/digest.hpp"
 
 namespace mainstay::backup {
 
@@ -142,10 +142,9 @@ Result<void> S3Storage::put(const std::string& name, std::string_view content) {
   TRY(check_writable());
   S3Request request = s3_request("PUT");
   request.body = content;
-  // Buckets with Object Lock reject uploads that have no Content-MD5 header. This base64() omits
-  // the padding, which is always "==" for the 16 bytes of an MD5 hash.
-  if (const std::string sum = crypto::md5(content); !sum.empty())
-    request.headers["content-md5"] = base64(sum) + "==";
+  // Buckets with Object Lock reject uploads that have no Content-MD5 header.
+  if (const std::string sum = tls::md5(content); !sum.empty())
+    request.headers["content-md5"] = mainstay::base64(sum);
   auto done = client_->retries().run([&] { return put_once(name, request); });
   if (done || done.error().code != Errc::already_exists) return done;
   // The object already exists. It may be this call's own upload, even after a single attempt,

@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "runtime/base/decimal.hpp"
-#include "runtime/base/json_members.hpp"
-#include "runtime/base/time_text.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/time_state.hpp"
@@ -76,6 +75,18 @@ void add_from_history(const record::StateReader& view, std::string_view key,
   if (all.size() > replaced_factors_max) all.erase(all.begin(), all.end() - replaced_factors_max);
 }
 
+void replaced_factor_fields(json::Fields& f, ReplacedFactor& factor) {
+  f("unit", factor.unit);
+  f("quantity", factor.quantity);
+  f("of", factor.of);
+  f("until", factor.until);
+}
+
+void item_factors_fields(json::Fields& f, ItemFactors& factors) {
+  f("through", factors.through);
+  f("replaced", factors.replaced, replaced_factor_fields);
+}
+
 }  // namespace
 
 std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
@@ -101,14 +112,7 @@ std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
 }
 
 Value to_value(const ItemFactors& factors) {
-  json::Array replaced;
-  for (const ReplacedFactor& one : factors.replaced)
-    replaced.push_back(Value::object({{"unit", Value::string(one.unit)},
-                                      {"quantity", Value::string(one.quantity)},
-                                      {"of", Value::string(one.of)},
-                                      {"until", Value::string(time_text(one.until))}}));
-  return Value::object({{"through", Value::string(time_text(factors.through))},
-                        {"replaced", Value::array(std::move(replaced))}});
+  return json::write(factors, item_factors_fields);
 }
 
 ItemFactors read_factors(const record::StateReader& view, std::string_view key) {
@@ -116,14 +120,10 @@ ItemFactors read_factors(const record::StateReader& view, std::string_view key) 
   const auto item = view.find_record("items", key);
   if (item && !item->tombstone) factors.current = units_in(*item);
   if (factors.current.empty()) return factors;
-  if (const auto row = record::find_value(view, factor_rows, factor_row_key(key))) {
-    factors.through = time_of(text_of(*row, "through")).value_or(WallTime{});
-    for (const Value& one : json::items_at(*row, "replaced"))
-      if (json::is_number(text_of(one, "quantity")))
-        factors.replaced.push_back({text_of(one, "unit"), text_of(one, "quantity"),
-                                    text_of(one, "of"),
-                                    time_of(text_of(one, "until")).value_or(WallTime{})});
-  }
+  if (const auto row = record::find_value(view, factor_rows, factor_row_key(key)))
+    json::read_into(*row, factors, item_factors_fields);
+  std::erase_if(factors.replaced,
+                [](const ReplacedFactor& one) { return !json::is_number(one.quantity); });
   add_from_history(view, key, *item, factors);
   return factors;
 }

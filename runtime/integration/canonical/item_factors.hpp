@@ -21,8 +21,6 @@
 namespace mainstay::integration {
 
 inline constexpr const char* item_factors_prefix = "%factors/";
-// The lowest cluster version at which the hub writes these rows.
-inline constexpr unsigned item_factors_version = 5;
 
 // A former factor. Before the time `until`, one `unit` equalled `quantity` times the unit `of`.
 struct ReplacedFactor {

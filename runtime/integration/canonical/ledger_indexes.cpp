@@ -10,12 +10,10 @@
 
 namespace mainstay::integration {
 
-std::optional<record::Command> add_ledger_indexes(const record::StateReader& view,
-                                                  record::ClusterVersion cluster_version) {
+std::optional<record::Command> add_ledger_indexes(const record::StateReader& view) {
   const std::string name = "stock_moves";
   const auto row = view.find_record(record::system_collection::collections, name);
-  if (cluster_version < record::declaration_change_version || !row || row->tombstone)
-    return std::nullopt;
+  if (!row || row->tombstone) return std::nullopt;
   const auto& all = canonical_collections();
   const auto standard = record::parse_declaration(
       std::ranges::find(all, name, &DeclaredCollection::name)->declaration);

@@ -5,14 +5,12 @@
 #include <optional>
 
 #include "runtime/record/state.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::integration {
 
 // Returns the command that adds the missing indexes, if there are any. It is an ordinary patch of
-// the declaration, so the operator's settings and indexes stay, and earlier releases can apply it.
+// the declaration, so the operator's settings and indexes stay.
 // A ledger whose schema lacks the standard `$id` belongs to an application, and is left alone.
-std::optional<record::Command> add_ledger_indexes(const record::StateReader& view,
-                                                  record::ClusterVersion cluster_version);
+std::optional<record::Command> add_ledger_indexes(const record::StateReader& view);
 
 }  // namespace mainstay::integration

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
@@ -9,7 +10,6 @@
 
 namespace mainstay::integration {
 
-using json::Type;
 using json::Value;
 
 namespace {
@@ -37,6 +37,30 @@ std::optional<Value> current_path(const record::StateReader& view, const std::st
   return find_value(view, hub::paths, key);
 }
 
+void left_files_fields(json::Fields& f, LeftFiles& files) {
+  f("count", files.count);
+  f("overdue", files.overdue);
+  f("names", files.names);
+  f("since", files.since);
+}
+
+void path_row_fields(json::Fields& f, PathRow& row) {
+  f.required("adapter", row.adapter);
+  f.required("path", row.path);
+  f("every_ms", row.every_ms);
+  f("since", row.since);
+  f.optional("next", row.next);
+  f.optional("sent", row.sent);
+  f.optional("arrived", row.arrived);
+  f.optional("reached", row.reached);
+  f.optional("breaker", row.breaker);
+  f.optional("trouble", row.trouble);
+  f.when(row.files.count != 0, "files", row.files, left_files_fields);
+  f.optional("target", row.target);
+  f.optional("progressed", row.progressed);
+  f.optional("waiting", row.waiting);
+}
+
 }  // namespace
 
 std::string lane_path(std::size_t number) {
@@ -47,48 +71,16 @@ std::string path_key(std::string_view adapter, std::string_view path) {
   return std::string{adapter} + "/" + std::string{path};
 }
 
+Value to_value(const LeftFiles& files) {
+  return json::write(files, left_files_fields);
+}
+
 Value to_value(const PathRow& row) {
-  Value value = Value::object();
-  value.set("adapter", Value::string(row.adapter));
-  value.set("path", Value::string(row.path));
-  value.set("every_ms", Value::number(row.every_ms));
-  value.set("since", Value::string(row.since));
-  set_if_any(value, "next", row.next);
-  set_if_any(value, "sent", row.sent);
-  set_if_any(value, "arrived", row.arrived);
-  set_if_any(value, "reached", row.reached);
-  set_if_any(value, "breaker", row.breaker);
-  set_if_any(value, "trouble", row.trouble);
-  if (row.files.count != 0) value.set("files", to_value(row.files));
-  set_if_any(value, "target", row.target);
-  set_if_any(value, "progressed", row.progressed);
-  if (row.waiting) value.set("waiting", Value::number(*row.waiting));
-  return value;
+  return json::write(row, path_row_fields);
 }
 
 Result<PathRow> path_row(const Value& value) {
-  if (!value.is(Type::object))
-    return fail(Errc::corrupt, "a stored adapter heartbeat is not a JSON object");
-  PathRow row;
-  row.adapter = text_of(value, "adapter");
-  row.path = text_of(value, "path");
-  if (row.adapter.empty() || row.path.empty())
-    return fail(
-        Errc::corrupt,
-        "cannot read a stored adapter heartbeat, because its field 'adapter' or 'path' is missing");
-  row.every_ms = json::number_at(value, "every_ms");
-  row.since = text_of(value, "since");
-  row.next = text_of(value, "next");
-  row.sent = text_of(value, "sent");
-  row.arrived = text_of(value, "arrived");
-  row.reached = text_of(value, "reached");
-  row.breaker = text_of(value, "breaker");
-  row.trouble = text_of(value, "trouble");
-  if (const Value* files = value.find("files")) row.files = left_files_of(*files);
-  row.target = text_of(value, "target");
-  row.progressed = text_of(value, "progressed");
-  if (value.find("waiting") != nullptr) row.waiting = json::number_at(value, "waiting");
-  return row;
+  return json::read_strictly<PathRow>(value, "a stored adapter heartbeat", path_row_fields);
 }
 
 PathRow path_of(const record::StateReader& view, const AdapterDefinition& definition,

@@ -60,6 +60,7 @@ struct PathRow {
 
   bool operator==(const PathRow&) const = default;
 };
+json::Value to_value(const LeftFiles& files);
 json::Value to_value(const PathRow& row);
 // Parses a stored row. Errors: corrupt.
 Result<PathRow> path_row(const json::Value& value);

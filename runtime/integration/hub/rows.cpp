@@ -1,6 +1,7 @@
 #include "runtime/integration/hub/rows.hpp"
 
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
@@ -9,14 +10,78 @@ namespace mainstay::integration {
 namespace {
 
 using json::Value;
-using RowReader = record::RowReader;
-
-Value text(std::string value) {
-  return Value::string(std::move(value));
-}
 
 constexpr std::string_view effect_states[] = {"intent",       "sent",    "unknown",
                                               "acknowledged", "refused", "parked"};
+
+void written_record_fields(json::Fields& f, std::pair<std::string, std::string>& name) {
+  f("collection", name.first);
+  f("key", name.second);
+}
+
+void inbox_row_fields(json::Fields& f, InboxRow& row) {
+  f("adapter", row.adapter);
+  f("id", row.id);
+  f.optional("version", row.version);
+  f("type", row.type);
+  f("subject", row.subject);
+  f.optional("trace", row.trace);
+  f("at", row.at);
+  f.optional("mapping", row.mapping);
+  f("hash", row.hash);
+  f.optional("first_hash", row.first_hash);
+  f.optional("topic", row.topic);
+  f.optional("remark", row.remark);
+  f("records", row.records, written_record_fields);
+}
+
+void effect_source_fields(json::Fields& f, EffectRow& row) {
+  // A shrunk row names the collection in this field instead (purge/shrink.hpp).
+  f.read_only("in", row.source_collection);
+  f("collection", row.source_collection);
+  f("key", row.source_key);
+  f("version", row.source_version);
+  f("revision", row.source_revision);
+  f.optional("region", row.source_region);
+  f.when(row.source_region != 0, "millis", row.source_stamp.millis);
+  f.when(row.source_region != 0, "counter", row.source_stamp.counter);
+}
+
+void effect_row_fields(json::Fields& f, EffectRow& row) {
+  f.required("adapter", row.adapter);
+  f.required("key", row.key);
+  f.required("type", row.type);
+  f("subject", row.subject);
+  f.optional("trace", row.trace);
+  f.required("state", row.state, json::Named{effect_states, "a known state"});
+  f("attempt", row.attempt);
+  f("document", row.document);
+  f.optional("mapping", row.mapping);
+  f("source", row, effect_source_fields);
+  f.optional("position", row.position);
+  f.optional("content", row.content);
+  f.optional("written", row.written);
+  f("created", row.created);
+  f.optional("sent", row.sent);
+  f.optional("finished", row.finished);
+  f.optional("receipt", row.receipt);
+  f.optional("results", row.results);
+  f.optional("detail", row.detail);
+  if (is_open(row.state)) f.write_only("open", row.adapter);
+}
+
+void command_row_fields(json::Fields& f, CommandRow& row) {
+  f.required("adapter", row.adapter);
+  f.required("id", row.id);
+  f.required("command", row.command);
+  f.optional("arguments", row.arguments);
+  f.optional("asked_by", row.asked_by);
+  f("at", row.at);
+  f.required("state", row.state);
+  f.optional("progress", row.progress);
+  f.optional("detail", row.detail);
+  if (row.state == "asked" || row.state == "running") f.write_only("open", row.adapter);
+}
 
 }  // namespace
 
@@ -31,101 +96,19 @@ std::optional<EffectState> effect_state_of(std::string_view name) {
 }
 
 Value to_value(const InboxRow& row) {
-  Value value = Value::object();
-  value.set("adapter", text(row.adapter));
-  value.set("id", text(row.id));
-  set_if_any(value, "version", row.version);
-  value.set("type", text(row.type));
-  value.set("subject", text(row.subject));
-  set_if_any(value, "trace", row.trace);
-  value.set("at", text(row.at));
-  set_if_any(value, "mapping", row.mapping);
-  value.set("hash", text(row.hash));
-  set_if_any(value, "first_hash", row.first_hash);
-  set_if_any(value, "topic", row.topic);
-  set_if_any(value, "remark", row.remark);
-  json::Array records;
-  for (const auto& [collection, key] : row.records) {
-    Value one = Value::object();
-    one.set("collection", text(collection));
-    one.set("key", text(key));
-    records.push_back(std::move(one));
-  }
-  value.set("records", Value::array(std::move(records)));
-  return value;
+  return json::write(row, inbox_row_fields);
+}
+
+InboxRow inbox_row(const Value& value) {
+  return json::read<InboxRow>(value, inbox_row_fields);
 }
 
 Value to_value(const EffectRow& row) {
-  Value value = Value::object();
-  value.set("adapter", text(row.adapter));
-  value.set("key", text(row.key));
-  value.set("type", text(row.type));
-  value.set("subject", text(row.subject));
-  set_if_any(value, "trace", row.trace);
-  value.set("state", text(std::string{to_string(row.state)}));
-  value.set("attempt", Value::number(row.attempt));
-  value.set("document", row.document);
-  set_if_any(value, "mapping", row.mapping);
-  Value source = Value::object();
-  source.set("collection", text(row.source_collection));
-  source.set("key", text(row.source_key));
-  source.set("version", Value::number(row.source_version));
-  source.set("revision", Value::number(row.source_revision));
-  if (row.source_region != 0) {
-    source.set("region", Value::number(row.source_region));
-    source.set("millis", Value::number(row.source_stamp.millis));
-    source.set("counter", Value::number(row.source_stamp.counter));
-  }
-  value.set("source", std::move(source));
-  if (row.position != 0) value.set("position", Value::number(row.position));
-  set_if_any(value, "content", row.content);
-  set_if_any(value, "written", row.written);
-  value.set("created", text(row.created));
-  set_if_any(value, "sent", row.sent);
-  set_if_any(value, "finished", row.finished);
-  set_if_any(value, "receipt", row.receipt);
-  set_if_any(value, "results", row.results);
-  set_if_any(value, "detail", row.detail);
-  if (is_open(row.state)) value.set("open", text(row.adapter));
-  return value;
+  return json::write(row, effect_row_fields);
 }
 
 Result<EffectRow> effect_row(const Value& value) {
-  RowReader in{value, "an outbound operation"};
-  EffectRow row;
-  row.adapter = in.text("adapter", true);
-  row.key = in.text("key", true);
-  row.type = in.text("type", true);
-  row.subject = in.text("subject");
-  row.trace = in.text("trace");
-  const auto state = effect_state_of(in.text("state", true));
-  if (!state) in.wrong("state", "a known state");
-  row.state = state.value_or(EffectState::parked);
-  row.attempt = static_cast<std::uint32_t>(in.number("attempt"));
-  row.document = in.any("document");
-  row.mapping = in.text("mapping");
-  const Value source_value = in.any("source");
-  RowReader source{source_value, "a source"};
-  row.source_collection = source.text("collection");
-  // When an old row is compacted by dropping its document, the source collection is stored in the
-  // field "in" instead of "collection".
-  if (row.source_collection.empty()) row.source_collection = source.text("in");
-  row.source_key = source.text("key");
-  row.source_version = source.number("version");
-  row.source_revision = source.number("revision");
-  row.source_region = static_cast<std::uint32_t>(source.number("region"));
-  row.source_stamp = {source.number("millis"),
-                      static_cast<std::uint32_t>(source.number("counter"))};
-  row.position = in.number("position");
-  row.content = in.text("content");
-  row.written = in.text("written");
-  row.created = in.text("created");
-  row.sent = in.text("sent");
-  row.finished = in.text("finished");
-  row.receipt = in.any("receipt");
-  row.results = in.text("results");
-  row.detail = in.text("detail");
-  return in.result(std::move(row));
+  return json::read_strictly<EffectRow>(value, "an outbound operation", effect_row_fields);
 }
 
 std::optional<EffectRow> find_effect(const record::StateReader& view, std::string_view key) {
@@ -138,33 +121,11 @@ std::string unnumbered_key(const EffectRow& row) {
 }
 
 Value to_value(const CommandRow& row) {
-  Value value = Value::object();
-  value.set("adapter", text(row.adapter));
-  value.set("id", text(row.id));
-  value.set("command", text(row.command));
-  set_if_any(value, "arguments", row.arguments);
-  set_if_any(value, "asked_by", row.asked_by);
-  value.set("at", text(row.at));
-  value.set("state", text(row.state));
-  set_if_any(value, "progress", row.progress);
-  set_if_any(value, "detail", row.detail);
-  if (row.state == "asked" || row.state == "running") value.set("open", text(row.adapter));
-  return value;
+  return json::write(row, command_row_fields);
 }
 
 Result<CommandRow> command_row(const Value& value) {
-  RowReader in{value, "a command"};
-  CommandRow row;
-  row.adapter = in.text("adapter", true);
-  row.id = in.text("id", true);
-  row.command = in.text("command", true);
-  row.arguments = in.any("arguments");
-  row.asked_by = in.text("asked_by");
-  row.at = in.text("at");
-  row.state = in.text("state", true);
-  row.progress = in.any("progress");
-  row.detail = in.text("detail");
-  return in.result(std::move(row));
+  return json::read_strictly<CommandRow>(value, "a command", command_row_fields);
 }
 
 std::string inbox_key(std::string_view adapter, std::string_view id, std::string_view version) {

@@ -142,6 +142,8 @@ json::Value to_value(const InboxRow& row);
 json::Value to_value(const EffectRow& row);
 json::Value to_value(const CommandRow& row);
 
+// Reads a row of `hub-inbox`, or those of its fields that another row has.
+InboxRow inbox_row(const json::Value& value);
 // These functions parse a stored row. Errors: corrupt, naming the missing field.
 Result<EffectRow> effect_row(const json::Value& value);
 Result<CommandRow> command_row(const json::Value& value);

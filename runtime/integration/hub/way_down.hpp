@@ -1,17 +1,12 @@
-// Names the rows and settings of the hub that an older cluster version or release does not support.
+// Names the settings of the hub that the previous release does not support.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::integration {
-
-// From this cluster version on, `hub-states` holds two more kinds of rows: the lists of source rows
-// that predate an adapter's first start, and the former unit conversion factors of items.
-inline constexpr record::ClusterVersion beginnings_version = 5;
 
 // A setting that release 0.9.0 rejects, and without which the hub holds some event.
 struct EventSetting {

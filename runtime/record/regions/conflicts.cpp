@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/assert.hpp"
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/refusal_note.hpp"
@@ -45,20 +45,25 @@ std::string conflict_id(const Conflict& conflict) {
   return id.append(hex_of({conflict.found_millis, xxh3_128(identity)[0]}), 4);
 }
 
-Value conflict_version_row(const ConflictVersion& version) {
-  return Value::object({{"millis", Value::number(version.stamp.millis)},
-                        {"counter", Value::number(version.stamp.counter)},
-                        {"region", Value::number(version.region)},
-                        {"deleted", Value::boolean(version.deleted)}});
+void conflict_version_fields(json::Fields& f, ConflictVersion& version) {
+  f("millis", version.stamp.millis);
+  f("counter", version.stamp.counter);
+  f("region", version.region);
+  f("deleted", version.deleted);
 }
 
-ConflictVersion conflict_version_at(const Value& row, const char* name) {
-  const Value* version = json::find(row, name, json::Type::object);
-  if (version == nullptr) return {};
-  return {{json::number_at(*version, "millis"),
-           static_cast<std::uint32_t>(json::number_at(*version, "counter"))},
-          static_cast<RegionNumber>(json::number_at(*version, "region")),
-          json::flag_at(*version, "deleted")};
+// conflict_of_row() reads the reason and the rule.
+void conflict_fields(json::Fields& f, Conflict& conflict) {
+  f.write_only("reason", to_string(conflict.reason));
+  f("collection", conflict.collection);
+  f("key", conflict.key);
+  f.write_only("rule", to_string(conflict.rule));
+  f("loser", conflict.loser, conflict_version_fields);
+  f("found_millis", conflict.found_millis);
+  f("found_by", conflict.found_by);
+  f.when(conflict.reason == ConflictReason::concurrent_write, "winner", conflict.winner,
+         conflict_version_fields);
+  f.optional("detail", conflict.detail);
 }
 
 // Returns the explanation of a conflict. Cluster version 3 stores the sentences for reversed_twice
@@ -76,20 +81,13 @@ std::string conflict_sentence(ConflictReason reason, const Value& facts) {
 }
 
 Conflict conflict_of_row(std::string_view id, const Value& row) {
-  Conflict conflict;
+  Conflict conflict = json::read<Conflict>(row, conflict_fields);
   conflict.id = id;
   for (const auto reason : {ConflictReason::bound_broken, ConflictReason::reversed_twice,
                             ConflictReason::fenced_write, ConflictReason::late_turn})
     if (json::text_of(row, "reason") == to_string(reason)) conflict.reason = reason;
   for (const auto rule : {ConflictRule::home_region, ConflictRule::keep_both})
     if (json::text_of(row, "rule") == to_string(rule)) conflict.rule = rule;
-  conflict.collection = json::text_of(row, "collection");
-  conflict.key = json::text_of(row, "key");
-  conflict.loser = conflict_version_at(row, "loser");
-  conflict.winner = conflict_version_at(row, "winner");
-  conflict.found_millis = json::number_at(row, "found_millis");
-  conflict.found_by = static_cast<RegionNumber>(json::number_at(row, "found_by"));
-  conflict.detail = json::text_of(row, "detail");
   // Newer cluster versions store the facts as a JSON object instead of a sentence.
   if (conflict.detail.starts_with('{'))
     if (const auto facts = json::parse(conflict.detail))
@@ -166,16 +164,7 @@ std::string stored_detail(ConflictReason reason, json::Object facts, ClusterVers
 }
 
 std::vector<Action> conflict_actions(const Conflict& conflict, const Bytes& value) {
-  Value row = Value::object({{"reason", Value::string(std::string{to_string(conflict.reason)})},
-                             {"collection", Value::string(conflict.collection)},
-                             {"key", Value::string(conflict.key)},
-                             {"rule", Value::string(std::string{to_string(conflict.rule)})},
-                             {"loser", conflict_version_row(conflict.loser)},
-                             {"found_millis", Value::number(conflict.found_millis)},
-                             {"found_by", Value::number(conflict.found_by)}});
-  if (conflict.reason == ConflictReason::concurrent_write)
-    row.set("winner", conflict_version_row(conflict.winner));
-  set_if_any(row, "detail", conflict.detail);
+  const Value row = json::write(conflict, conflict_fields);
   const std::string id = conflict_id(conflict);
   std::vector<Action> actions{put_action(system_collection::conflicts, id, row)};
   if (!value.empty())

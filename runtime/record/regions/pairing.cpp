@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_state.hpp"
@@ -15,102 +15,71 @@ namespace {
 
 using json::Value;
 
-// Each of these functions lists the fields of one stored record. For each field, it calls `visit`
-// with the JSON name and the C++ member. RegionRowReader and RegionRowWriter are the visitors for
-// reading and writing.
+// The fields of the stored records. All of them are omitted if they are zero, false or empty.
 
-template <class Taken, class Visit>
-void take_over_members(Taken& taken, Visit visit) {
-  visit("taken_by", taken.region);
-  visit("taken_stamp_millis", taken.stamp.millis);
-  visit("taken_stamp_counter", taken.stamp.counter);
-  visit("taken_millis", taken.millis);
+void take_over_fields(json::Fields& f, TakeOver& taken) {
+  f.optional("taken_by", taken.region);
+  f.optional("taken_stamp_millis", taken.stamp.millis);
+  f.optional("taken_stamp_counter", taken.stamp.counter);
+  f.optional("taken_millis", taken.millis);
 }
 
-template <class Row, class Visit>
-void pairing_members(Row& row, Visit visit) {
-  visit("id", row.id);
-  visit("self", row.self);
-  visit("peer", row.peer);
-  visit("last_number", row.last_number);
-  visit("self_name", row.self_name);
-  visit("peer_name", row.peer_name);
-  visit("hold_ms", row.times.hold_ms);
-  visit("lease_ms", row.times.lease_ms);
-  visit("silence_ms", row.times.silence_ms);
-  visit("paired_at", row.paired_at);
-  visit("started_at", row.started_at);
-  visit("source", row.source);
-  visit("shared_until", row.shared_until);
-  visit("peer_cluster", row.peer_cluster);
-  visit("peer_version", row.peer_version);
-  visit("peer_newest_version", row.peer_newest_version);
-  visit("peer_has_merged", row.peer_has_merged);
-  visit("arbiter", row.arbiter);
-  visit("peer_arbiter", row.peer_arbiter);
-  visit("paused_until", row.paused_until_millis);
-  visit("taken_at", row.taken_at);
-  visit("returned_at", row.returned_at);
-  visit("primary_since", row.primary_since);
-  visit("primary_since_millis", row.primary_since_millis);
-  take_over_members(row.taken_before_removal, visit);
+void pairing_fields(json::Fields& f, Pairing& row) {
+  if (f.is_reading()) row.times = {0, 0, 0};  // An omitted time is 0, and not the default.
+  f.optional("id", row.id);
+  f.optional("self", row.self);
+  f.optional("peer", row.peer);
+  f.optional("last_number", row.last_number);
+  f.optional("self_name", row.self_name);
+  f.optional("peer_name", row.peer_name);
+  f.optional("hold_ms", row.times.hold_ms);
+  f.optional("lease_ms", row.times.lease_ms);
+  f.optional("silence_ms", row.times.silence_ms);
+  f.optional("paired_at", row.paired_at);
+  f.optional("started_at", row.started_at);
+  f.optional("source", row.source);
+  f.optional("shared_until", row.shared_until);
+  f.optional("peer_cluster", row.peer_cluster);
+  f.optional("peer_version", row.peer_version);
+  f.optional("peer_newest_version", row.peer_newest_version);
+  f.optional("peer_has_merged", row.peer_has_merged);
+  f.optional("arbiter", row.arbiter);
+  f.optional("peer_arbiter", row.peer_arbiter);
+  f.optional("paused_until", row.paused_until_millis);
+  f.optional("taken_at", row.taken_at);
+  f.optional("returned_at", row.returned_at);
+  f.optional("primary_since", row.primary_since);
+  f.optional("primary_since_millis", row.primary_since_millis);
+  take_over_fields(f, row.taken_before_removal);
 }
 
-template <class Row, class Visit>
-void progress_members(Row& row, Visit visit) {
-  visit("position", row.position);
-  visit("position_millis", row.position_millis);
-  visit("acknowledged", row.acknowledged);
-  visit("heard", row.heard_millis);
-  visit("peer_clock", row.peer_clock_millis);
-  visit("peer_floor", row.peer_floor_millis);
-  visit("beat", row.beat_millis);
-  visit("lease_until", row.lease_until_millis);
-  visit("stepped_back_at", row.stepped_back_at);
-  visit("floor", row.stamp_floor.millis);
-  visit("floor_counter", row.stamp_floor.counter);
-  visit("floor_revision", row.floor_revision);
+void progress_fields(json::Fields& f, Pairing& row) {
+  f.optional("position", row.position);
+  f.optional("position_millis", row.position_millis);
+  f.optional("acknowledged", row.acknowledged);
+  f.optional("heard", row.heard_millis);
+  f.optional("peer_clock", row.peer_clock_millis);
+  f.optional("peer_floor", row.peer_floor_millis);
+  f.optional("beat", row.beat_millis);
+  f.optional("lease_until", row.lease_until_millis);
+  f.optional("stepped_back_at", row.stepped_back_at);
+  f.optional("floor", row.stamp_floor.millis);
+  f.optional("floor_counter", row.stamp_floor.counter);
+  f.optional("floor_revision", row.floor_revision);
 }
 
-template <class Row, class Visit>
-void home_members(Row& row, Visit visit) {
-  visit("belongs", row.belongs);
-  visit("holder", row.holder);
-  take_over_members(row.taken, visit);
-  visit("lease_ms", row.times.lease_ms);
-  visit("silence_ms", row.times.silence_ms);
-  visit("default_times", row.times.are_defaults);
+void home_fields(json::Fields& f, Home& row) {
+  f.optional("belongs", row.belongs);
+  f.optional("holder", row.holder);
+  take_over_fields(f, row.taken);
+  f.optional("lease_ms", row.times.lease_ms);
+  f.optional("silence_ms", row.times.silence_ms);
+  f.optional("default_times", row.times.are_defaults);
 }
-
-// Writes each visited field to `row`. Fields that are zero, false or empty are omitted.
-struct RegionRowWriter {
-  Value* row;
-
-  void operator()(const char* name, const std::string& text) const { set_if_any(*row, name, text); }
-  void operator()(const char* name, bool flag) const {
-    if (flag) row->set(name, Value::boolean(true));
-  }
-  template <std::integral Number>
-  void operator()(const char* name, Number number) const {
-    if (number != 0) row->set(name, Value::number(number));
-  }
-};
-
-struct RegionRowReader {
-  const Value* row;
-
-  void operator()(const char* name, std::string& text) const { text = json::text_of(*row, name); }
-  void operator()(const char* name, bool& flag) const { flag = json::flag_at(*row, name); }
-  template <std::integral Number>
-  void operator()(const char* name, Number& number) const {
-    number = static_cast<Number>(json::number_at(*row, name));
-  }
-};
 
 Pairing pairing_of_rows(const Value& pairing_value, const Value& progress_value) {
-  Pairing pairing;
-  pairing_members(pairing, RegionRowReader{&pairing_value});
-  progress_members(pairing, RegionRowReader{&progress_value});
+  Pairing pairing = json::read<Pairing>(pairing_value, pairing_fields);
+  json::read_into(progress_value, pairing, progress_fields);
   return pairing;
 }
 
@@ -155,27 +124,19 @@ RegionNumber Pairing::number_of(std::string_view name) const {
 }
 
 Value pairing_row(const Pairing& pairing) {
-  Value row = Value::object();
-  pairing_members(pairing, RegionRowWriter{&row});
-  return row;
+  return json::write(pairing, pairing_fields);
 }
 
 Value progress_row(const Pairing& pairing) {
-  Value row = Value::object();
-  progress_members(pairing, RegionRowWriter{&row});
-  return row;
+  return json::write(pairing, progress_fields);
 }
 
 Value home_row(const Home& home) {
-  Value row = Value::object();
-  home_members(home, RegionRowWriter{&row});
-  return row;
+  return json::write(home, home_fields);
 }
 
 Home home_of_row(const Value& row) {
-  Home home;
-  home_members(home, RegionRowReader{&row});
-  return home;
+  return json::read<Home>(row, home_fields);
 }
 
 // Reads the stored pairing with the other region. Replication and the integration hub call this
@@ -188,16 +149,17 @@ Pairing read_pairing(const StateReader& view) {
       view.find_record(system_collection::regions, progress_key).value_or(Record{});
   thread_local std::string last_row;
   thread_local std::string last_progress;
+  thread_local Pairing without_progress;
   thread_local Pairing parsed;
-  if (row->value.view() != last_row) {
+  const bool is_other_row = row->value.view() != last_row;
+  if (is_other_row) {
     last_row = row->value.view();
-    const Value value = json::parse(last_row).value_or(Value{});
-    pairing_members(parsed, RegionRowReader{&value});
+    without_progress = json::read<Pairing>(json::parse(last_row).value_or(Value{}), pairing_fields);
   }
-  if (progress.value.view() != last_progress) {
+  if (is_other_row || progress.value.view() != last_progress) {
     last_progress = progress.value.view();
-    const Value value = json::parse(last_progress).value_or(Value{});
-    progress_members(parsed, RegionRowReader{&value});
+    parsed = without_progress;
+    json::read_into(json::parse(last_progress).value_or(Value{}), parsed, progress_fields);
   }
   return parsed;
 }
@@ -275,11 +237,6 @@ bool follows_home(std::string_view collection, const Declaration& declaration) {
 Result<void> check_regions_allow(const StateReader& view, ClusterVersion version) {
   const Pairing pairing = read_pairing(view);
   if (!pairing.is_paired()) return {};
-  if (version < regions_version)
-    return fail(Errc::conflict, "this cluster is paired with region '" + pairing.peer_name +
-                                    "', but cluster version " + std::to_string(version) +
-                                    " does not support regions. Run `mainstay region remove` "
-                                    "first");
   if (pairing.has_heard_peer() && version > pairing.peer_newest_version)
     return fail(Errc::conflict, "region '" + pairing.peer_name +
                                     "' supports cluster versions only up to " +

@@ -215,7 +215,7 @@ bool is_replicated(std::string_view collection, std::string_view key = {});
 // Returns whether only the holder of the collection's home may write to it.
 bool follows_home(std::string_view collection, const Declaration& declaration);
 
-// Checks whether the pairing allows the cluster to change to this version. Errors: conflict.
+// Checks that the other region, if there is one, supports this version. Errors: conflict.
 Result<void> check_regions_allow(const StateReader& view, ClusterVersion version);
 
 // A position in the change feed from which a reader can continue in either region. Each region

@@ -1,10 +1,17 @@
 #include "runtime/record/versions/version.hpp"
 
-#include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/versions/forms_differ.hpp"
 
 namespace mainstay::record {
+
+Result<void> check_floor(ClusterVersion to) {
+  if (to >= version_floor) return {};
+  return fail(Errc::conflict,
+              "cannot change the cluster version to " + std::to_string(to) +
+                  ": this release needs version " + std::to_string(version_floor) +
+                  " or later. To go further back, downgrade to release 0.9.0 first");
+}
 
 bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVersion to) {
   bool is_lossy = false;
@@ -17,10 +24,6 @@ bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVers
 std::uint64_t count_lossy(const StateReader& state, RecordForms forms, ClusterVersion from,
                           ClusterVersion to) {
   std::uint64_t count = 0;
-  if (to < regions_version && from >= regions_version) {
-    const ConflictCounts conflicts = count_conflicts(state);
-    count = conflicts.open + conflicts.expiring;
-  }
   if (to >= from || !forms_differ(forms, from, to)) return count;
   const auto examine = [&](std::string_view, std::string_view, Record record) {
     count += convert(record, forms, from, to) ? 1 : 0;

@@ -1,5 +1,5 @@
 // The cluster version is a replicated number that determines which formats may be written to the
-// log and the records. Release 0.5.0 writes version 1, and a new cluster starts with the newest
+// log and the records. Every log begins at version 1, and a new cluster changes to the newest
 // version (docs/formats/cluster-version.md). This header defines how a version affects records.
 // runtime/store stores the number and converts the stored data.
 #pragma once
@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <span>
 
+#include "runtime/base/result.hpp"
 #include "runtime/record/types.hpp"
 
 namespace mainstay::record {
@@ -14,6 +15,13 @@ namespace mainstay::record {
 class StateReader;
 
 using ClusterVersion = std::uint32_t;
+
+// The lowest cluster version at which a node serves requests. A leader raises an older cluster to
+// it. The rules of lower versions exist only to replay stored logs.
+inline constexpr ClusterVersion version_floor = 5;
+
+// Checks that the cluster may be asked to change to version `to`. Errors: conflict.
+Result<void> check_floor(ClusterVersion to);
 
 // From this cluster version on, the history table stores most superseded record versions in commit
 // order, which makes writes cheaper. Every `history_by_key_every`-th version is still stored by
@@ -61,8 +69,7 @@ inline ClusterVersion newest_version(RecordForms forms = known_forms()) {
 // Converts a stored record from cluster version `from` to `to`. Returns true if this loses data.
 bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVersion to);
 
-// Returns how many records and old versions would lose data in that conversion. If `to` is below
-// `regions_version`, conflicts between regions count too.
+// Returns how many records and old versions would lose data in that conversion.
 std::uint64_t count_lossy(const StateReader& state, RecordForms forms, ClusterVersion from,
                           ClusterVersion to);
 

@@ -133,7 +133,7 @@ Result<int> show_backups(Run& run) {
   if (all.empty())
     print_notice(run,
                  "no backup service is configured, so the cluster is not backed up automatically");
-  // An error is ignored, because release 0.5 does not provide this route.
+  // An error is ignored, because the table of services is useful without this summary.
   const json::Value recovery = run.get("/v1/recovery").value_or(json::Value::object());
   const bool is_damaged = !all.empty() && show_exposure(run, recovery);
   for (const json::Value& one : all)
@@ -221,12 +221,7 @@ Result<int> run_backup(Run& run, RunOptions options) {
   json::Value body = json::Value::object({{"what", text(what)}});
   if (options.new_repository) body.set("new_repository", json::Value::boolean(true));
   write.body = json::to_text(body);
-  if (run.plan)
-    return print_action_preview(
-        run, write.target, write.body,
-        "ask service " + options.service + " for " +
-            (options.increment ? "a differential backup" : "a full backup") +
-            (options.new_repository ? " in a new repository" : ""));
+  if (run.plan) return print_action_preview(run, write.target, write.body);
   write.content_type = "application/json";
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
@@ -238,10 +233,10 @@ Result<int> run_backup(Run& run, RunOptions options) {
                    " for a backup. Run `mainstay backup status` to follow it");
 }
 
-// Posts to /v1/backups/<service>/<action>. `plan` describes the request for a dry run, and `done`
-// after it has succeeded. The service's name is appended to both.
+// Posts to /v1/backups/<service>/<action>. The success message is `done`, followed by the service's
+// name.
 Result<int> act_on_backup_service(Run& run, RunOptions options, const std::string& action,
-                                  const std::string& plan, const std::string& done) {
+                                  const std::string& done) {
   if (options.service.empty()) {
     TRY_ASSIGN(options.service, only_service(run));
   }
@@ -251,7 +246,7 @@ Result<int> act_on_backup_service(Run& run, RunOptions options, const std::strin
     write.body = json::to_text(json::Value::object({{"set", text(options.set)}}));
     write.content_type = "application/json";
   }
-  if (run.plan) return print_action_preview(run, write.target, write.body, plan + options.service);
+  if (run.plan) return print_action_preview(run, write.target, write.body);
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(const json::Value answer, object_of(reply));
@@ -297,8 +292,7 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
                      "Name of a single backup to read. By default, the service reads all backups.");
   add_operation(run, reread, options->operation);
   on(run, reread, [&run, options] {
-    return act_on_backup_service(run, *options, "verify", "request a verification from service ",
-                                 "requested a verification from service ");
+    return act_on_backup_service(run, *options, "verify", "requested a verification from service ");
   });
   CLI::App* acknowledge = backup.add_subcommand(
       "acknowledge",
@@ -309,7 +303,6 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
   add_operation(run, acknowledge, options->operation);
   on(run, acknowledge, [&run, options] {
     return act_on_backup_service(run, *options, "acknowledge",
-                                 "acknowledge the lost restore points of service ",
                                  "acknowledged the lost restore points of service ");
   });
   CLI::App* forget = backup.add_subcommand(
@@ -318,10 +311,8 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
       "warning that the service is gone. The command does not change the repository.");
   forget->add_option("service", options->service, "Name of the removed service.")->required();
   add_operation(run, forget, options->operation);
-  on(run, forget, [&run, options] {
-    return act_on_backup_service(run, *options, "forget", "forget the removed service ",
-                                 "forgot service ");
-  });
+  on(run, forget,
+     [&run, options] { return act_on_backup_service(run, *options, "forget", "forgot service "); });
 }
 
 }  // namespace mainstay::tool

@@ -67,8 +67,3 @@ Result<void> read_rows(const Run& run, backup::SetReader& set,
 Result<std::uint64_t> free_bytes_at(std::filesystem::path path);
 
 }  // namespace mainstay::tool
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::tool {
-using BackupPlace = BackupSelection;
-}  // namespace mainstay::tool

@@ -3,8 +3,6 @@
 
 #include <string>
 
-#include "runtime/tool/cli/help.hpp"  // Releases 0.5.0 and 0.5.1 declared reference_of() here.
-
 namespace CLI {
 class App;
 }

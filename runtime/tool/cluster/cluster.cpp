@@ -7,7 +7,6 @@
 #include "runtime/tool/cluster/restart.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/commands.hpp"
-#include "runtime/tool/planned_action.hpp"
 
 namespace mainstay::tool {
 
@@ -75,10 +74,7 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
   request.member.peer_address = options.peer_address;
   request.member.api_address = options.api_address;
   if (kind == RequestKind::add_member) {
-    if (const auto incarnation = incarnation_to_plan(run, view, options))
-      request.member.incarnation = *incarnation;
-    else
-      TRY(fail_if_rejected(run, incarnation.error()));
+    TRY_ASSIGN(request.member.incarnation, incarnation_to_plan(run, view, options));
   }
   const auto plan = plan_cluster_action(query_cluster(*session, run.status_wait()), request);
   // plan_cluster_action() assumes that the cluster must forward the request to the node, and may
@@ -166,7 +162,7 @@ Result<int> add_member(Run& run, const ClusterOptions& options) {
 // succeeded.
 void warn_if_none_is_ready(Run& run, NodeId drained) {
   const auto view = cluster_view(run);
-  // `voters` is 0 if there is no leader, or if the leader's release is older than 0.6.0.
+  // `voters` is 0 if there is no leader.
   if (!view || view->voters == 0) return;
   const auto seen = fetch_cluster_status(run);
   if (!seen || std::ranges::any_of(seen->nodes, [drained](const NodeStatus& node) {
@@ -179,9 +175,8 @@ void warn_if_none_is_ready(Run& run, NodeId drained) {
                    to_string(drained) + " --end");
 }
 
-// Ends a node's drain. The request is sent to the drained node first, because that also works with
-// release 0.5 and without links between the nodes. If this host cannot reach it, another node
-// forwards the request.
+// Ends a node's drain. The request is sent to the drained node first, because that also works
+// without links between the nodes. If this host cannot reach it, another node forwards the request.
 Result<int> end_drain(Run& run, const ClusterOptions& options) {
   if (run.plan) return show_plan(run, RequestKind::end_drain, options);
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));

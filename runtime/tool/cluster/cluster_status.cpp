@@ -4,7 +4,7 @@
 #include <chrono>
 #include <map>
 
-#include "actors/adapters/http/answers.hpp"
+#include "runtime/base/http_date.hpp"
 
 namespace mainstay::tool {
 
@@ -46,7 +46,7 @@ void read_view(NodeStatus& node, const Result<http::Reply>& reply) {
 // Returns the metrics with an added line "http_date_seconds", which holds the time from the
 // response's Date header. No other metric shows the wall clock of a node that has no peers.
 std::string with_http_date(const http::Reply& metrics) {
-  const auto date = adapters::parse_http_date(metrics.headers.find("Date").value_or(""));
+  const auto date = parse_http_date(metrics.headers.find("Date").value_or(""));
   if (!date || !metrics.body.ends_with('\n')) return metrics.body;
   return metrics.body + "http_date_seconds " +
          std::to_string(std::chrono::system_clock::to_time_t(*date)) + "\n";

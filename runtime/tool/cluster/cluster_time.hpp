@@ -18,8 +18,7 @@ struct Run;
 using mainstay::doctor::clock_span_text;
 using mainstay::doctor::host_clock_error_max;
 
-// The response of GET /v1/cluster/time. It is empty for nodes of release 0.5, which lack that
-// endpoint.
+// The response of GET /v1/cluster/time.
 using ClusterTime = cluster::service_levels::Clocks;
 Result<ClusterTime> read_cluster_time(Run& run);
 

@@ -7,15 +7,12 @@ namespace mainstay::tool {
 namespace {
 
 Result<int> show_events(Run& run, std::size_t limit) {
-  const auto page = run.get("/v1/events?limit=" + std::to_string(limit));
-  if (!page && page.error().code == Errc::not_found)
-    return fail(Errc::not_found, "`mainstay events` needs release 0.6.0 or later on the node");
-  if (!page) return Failure{page.error()};
+  TRY_ASSIGN(const json::Value page, run.get("/v1/events?limit=" + std::to_string(limit)));
   if (!run.json)
-    print_notice(run, "these are the events that node " + cell_of(page->find("node")) +
-                          " has observed. Events before " + text_of(*page, "recorded_since") +
+    print_notice(run, "these are the events that node " + cell_of(page.find("node")) +
+                          " has observed. Events before " + text_of(page, "recorded_since") +
                           " may be missing");
-  return print_rows(run, items_at(*page, "events"),
+  return print_rows(run, items_at(page, "events"),
                     {{"WHEN", "time"}, {"SEVERITY", "severity"}, {"EVENT", "message"}});
 }
 

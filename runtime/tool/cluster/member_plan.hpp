@@ -7,8 +7,7 @@
 namespace mainstay::tool {
 
 // Predicts the outcome of the request from the status that the tool has collected from each node.
-// The function applies the same rules as a node's own dry run. It runs in the tool, so it also
-// works with nodes of release 0.5.
+// The function applies the same rules as a node's own dry run.
 mainstay::doctor::ActionPlan plan_cluster_action(const ClusterStatus& seen,
                                                  wire::AdminRequest request);
 

@@ -11,14 +11,12 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <optional>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "runtime/sys/spawn.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
-#include "runtime/tool/doctor/collect_nodes.hpp"
 
 namespace mainstay::tool {
 
@@ -34,19 +32,6 @@ struct RestartStep {
   NodeId node;
   std::string command;
 };
-
-// Returns the node's boot ID, which changes at each start. It is 0 if the node does not report one.
-std::uint64_t boot_of(const NodeStatus& node) {
-  return node.view ? node.view->boot.value : 0;
-}
-
-// Returns the node's uptime from its metrics. Release 0.5.x has no boot ID, so only this metric
-// shows that such a node has restarted.
-std::optional<double> uptime_seconds_of(const NodeStatus& node) {
-  const doctor::Metrics metrics = doctor::parse_metrics(node.metrics);
-  const auto at = metrics.find("mainstay_uptime_seconds");
-  return at == metrics.end() ? std::nullopt : std::optional{at->second};
-}
 
 std::string with_placeholder(std::string command, std::string_view name, const std::string& value) {
   for (std::size_t at = command.find(name); at != std::string::npos;
@@ -72,18 +57,11 @@ Result<std::string> host_for_shell(const cluster::MemberView& member) {
 
 Result<RestartStep> restart_step(const ClusterStatus& seen, const cluster::MemberView& member,
                                  const RestartOptions& options) {
-  const NodeStatus* node = responding_node(seen, member.id);
-  if (node == nullptr)
+  if (responding_node(seen, member.id) == nullptr)
     return fail(Errc::not_ready,
                 fmt::format("no node was restarted, because node {} does not respond at {}. Start "
                             "that node, or list the IDs of the nodes that you want to restart",
                             member.id.value, member.api_address));
-  if (boot_of(*node) == 0 && !uptime_seconds_of(*node))
-    return fail(Errc::unsupported,
-                fmt::format("no node was restarted, because node {0} runs a release before 0.6.0 "
-                            "and serves no /metrics, so its restart could not be verified. Restart "
-                            "the node yourself after `mainstay can-stop {0}` succeeds",
-                            member.id.value));
   std::string command = with_placeholder(options.command, "{node}", to_string(member.id));
   if (command.find("{host}") == std::string::npos) return RestartStep{member.id, command};
   TRY_ASSIGN(const std::string host, host_for_shell(member));
@@ -133,25 +111,15 @@ Result<void> run_restart_step(const RestartStep& step) {
                           code > 0 ? "exit code" : "signal", std::abs(code), step.command));
 }
 
-// Returns true if the node's boot ID has changed. Without boot IDs, the node's uptime must not
-// exceed the time since the command started. Readiness does not prove a restart, because a command
-// such as `reboot` returns while the old process is still running and ready.
-bool has_restarted(const NodeStatus& node, std::uint64_t boot_before,
-                   std::chrono::duration<double> since_command) {
-  if (boot_before != 0 || boot_of(node) != 0) return boot_of(node) != boot_before;
-  const auto uptime = uptime_seconds_of(node);
-  return uptime && *uptime <= since_command.count();
-}
-
-Result<void> restart_and_verify(Run& run, const RestartStep& step, std::uint64_t boot_before,
+// Runs the command, and waits until the node's boot ID has changed. Readiness does not prove a
+// restart, because a command such as `reboot` returns while the old process is still running.
+Result<void> restart_and_verify(Run& run, const RestartStep& step, BootId boot_before,
                                 Millis wait) {
-  const MonotonicTime began = run.world.clock.monotonic();
   TRY(run_restart_step(step));
   TRY_ASSIGN(const bool restarted, poll_until(run, wait, [&](Millis) -> Result<bool> {
-               TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run, boot_before == 0));
+               TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
                const NodeStatus* node = responding_node(seen, step.node);
-               return node != nullptr &&
-                      has_restarted(*node, boot_before, run.world.clock.monotonic() - began);
+               return node != nullptr && node->view->boot != boot_before;
              }));
   if (restarted) return {};
   return fail(Errc::not_ready,
@@ -174,7 +142,7 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
   const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_safe_to_stop(run, step.node, wait, options.accept_gap && small));
   print_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));
-  TRY(restart_and_verify(run, step, boot_of(*before), wait));
+  TRY(restart_and_verify(run, step, before->view->boot, wait));
   TRY(wait_until_taking_part(run, step.node, wait));
   print_notice(run, fmt::format("node {} is ready", step.node.value));
   return {};
@@ -182,7 +150,7 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
 
 Result<int> restart_rolling(Run& run, const RestartOptions& options) {
   TRY_ASSIGN(const Millis wait, config::parse_duration(options.wait));
-  TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run, true));
+  TRY_ASSIGN(const ClusterStatus seen, fetch_cluster_status(run));
   TRY_ASSIGN(const std::vector<RestartStep> steps, plan_restart(seen, options));
   std::vector<std::uint64_t> left;
   std::string commands;

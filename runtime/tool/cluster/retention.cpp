@@ -20,17 +20,8 @@ struct RetentionOptions {
   bool accept_loss = false;
 };
 
-Result<json::Value> get_retention(Run& run) {
-  auto status = run.get(retention_target);
-  if (!status && status.error().code == Errc::not_found)
-    return fail(Errc::not_found,
-                "the node has a fixed retention window of 48 hours. `mainstay retention` needs "
-                "release 0.6.0 or later on the nodes");
-  return status;
-}
-
 Result<int> show_retention(Run& run) {
-  TRY_ASSIGN(const json::Value status, get_retention(run));
+  TRY_ASSIGN(const json::Value status, run.get(retention_target));
   const std::string oldest = json::text_of(status, "oldest_change");
   return print(
       run, status,
@@ -57,20 +48,14 @@ Result<std::uint64_t> retention_hours_of(const std::string& window) {
 
 Result<int> change_retention(Run& run, const RetentionOptions& options) {
   TRY_ASSIGN(const std::uint64_t hours, retention_hours_of(options.window));
-  TRY_ASSIGN(const json::Value status, get_retention(run));
+  TRY_ASSIGN(const json::Value status, run.get(retention_target));
   const std::uint64_t before = json::number_at(status, "window_hours");
-  if (run.plan) {
-    TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-    if (view.cluster_version < record::retention_setting_version)
-      return fail(Errc::conflict,
-                  "changing the retention window requires cluster version 3. Run `mainstay upgrade "
-                  "finalize`");
+  if (run.plan)
     return print_plan(
         run, fmt::format("change the retention window from {} to {} hours{}", before, hours,
                          hours < before ? " and delete older idempotency keys, feed "
                                           "changes and record versions"
                                         : ""));
-  }
   TRY(send_write(run, {.target = retention_target,
                        .body = fmt::format(R"({{"window_hours":{},"accept_loss":{}}})", hours,
                                            options.accept_loss),

@@ -2,10 +2,8 @@
 // them have free disk space. A voter takes part if it responds to the leader, has caught up and is
 // not draining.
 //
-// Since release 0.6.0, the leader reports these facts in its view, which is its response to GET
-// /v1/cluster. With an older leader, the tool derives them from the views of all nodes. The field
-// `voters` of a view tells the cases apart, because it is 0 unless a leader of 0.6.0 or later has
-// set it. A ClusterStatus (`seen`) holds the views of all nodes.
+// The leader reports these facts in its view, which is its response to GET /v1/cluster. A
+// ClusterStatus (`seen`) holds the views of all nodes.
 //
 // Each of these checks includes the one before it:
 //
@@ -30,9 +28,6 @@ constexpr Millis safe_stop_poll_interval{250};
 // --accept-gap allows a stop once the cluster has had no leader for this long, which is much longer
 // than any election takes.
 constexpr Millis leaderless_max{30'000};
-// The tolerated lag in log entries. The nodes are queried at slightly different times, so their
-// indexes always differ under load.
-constexpr std::uint64_t entries_under_way_max = 32;
 
 // Returns the leader's own view, or null if the leader has not responded.
 const cluster::ClusterView* view_of_leader(const ClusterStatus& seen) {
@@ -43,40 +38,14 @@ const cluster::ClusterView* view_of_leader(const ClusterStatus& seen) {
 }
 
 // Returns true if the member is a voter that responds to the leader, has caught up and is not
-// draining. `leader` is the leader's description of the cluster.
-bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& leader,
-                      const cluster::MemberView& member) {
+// draining. `member` comes from the leader's view.
+bool voter_takes_part(const ClusterStatus& seen, const cluster::MemberView& member) {
   const NodeStatus* node = responding_node(seen, member.id);
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
   // The member does not count if its node reports that it is not ready, or reports another
   // incarnation. Another incarnation means that the node has lost its data.
   if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
-  // Only a leader of release 0.6.0 or later sets `voters`. Such a leader also reports for each
-  // member whether it keeps up.
-  if (leader.voters != 0) return member.takes_part;
-  // Before release 0.6.0, the leader does not report whether a voter keeps up, and a node is ready
-  // even if it lags far behind. The tool therefore compares log indexes. The last entry that the
-  // voter has stored (`match`) and the last one that it has applied must both be close to the
-  // leader's commit index.
-  return member.voter && member.connected && member.match > 0 && own != nullptr &&
-         std::min(member.match, own->applied) + entries_under_way_max >= leader.commit;
-}
-
-// Returns true if the other voters with enough free disk space would not form a quorum without
-// `node`. A leader before release 0.6.0 does not report this, so the nodes' own reports count too.
-bool is_space_needed(const ClusterStatus& seen, const cluster::ClusterView& leader, NodeId node) {
-  std::uint64_t voters = 0, others_with_space = 0;
-  for (const cluster::MemberView& member : leader.members) {
-    const NodeStatus* own = responding_node(seen, member.id);
-    const bool is_low = own != nullptr && own->view && own->view->disk_low;
-    // If `node` itself is low on disk space, stopping it removes no usable space, so the result is
-    // false. If it has space and the leader reports that this space is needed, the result is true.
-    // In all other cases, the voters are counted.
-    if (member.id == node && (is_low || member.space_needed)) return !is_low;
-    if (member.voter) ++voters;
-    if (member.id != node && !is_low && voter_takes_part(seen, leader, member)) ++others_with_space;
-  }
-  return takes_part(seen, node) && others_with_space < cluster::quorum_of(voters);
+  return member.takes_part;
 }
 
 Failure stop_refused(const cluster::StopSafety& answer) {
@@ -134,14 +103,13 @@ Result<cluster::StopSafety> ask_cluster(Run& run, NodeId node) {
 std::optional<cluster::StopSafetyReason> reason_named(std::string_view name) {
   using Reason = cluster::StopSafetyReason;
   for (const Reason reason : {Reason::quorum_remains, Reason::not_a_voter, Reason::quorum_at_risk,
-                              Reason::too_few_voters, Reason::no_leader, Reason::old_leader})
+                              Reason::too_few_voters, Reason::no_leader})
     if (to_string(reason) == name) return reason;
   return std::nullopt;
 }
 
 // Asks the node at the single configured endpoint whether it can be stopped, through GET /sparez.
-// That request needs no token. If the node or its leader runs release 0.5.x, there is no usable
-// answer. The function then falls back to ask_cluster(), which needs a token.
+// That request needs no token.
 Result<cluster::StopSafety> ask_endpoint(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
   if (session->endpoints().size() != 1)
@@ -157,10 +125,8 @@ Result<cluster::StopSafety> ask_endpoint(Run& run) {
         "cannot ask the node whether it can be stopped: " + reply.error().message};
   const json::Value answer = object_of(*reply).value_or(json::Value::object());
   const auto reason = reason_named(text_of(answer, "reason"));
-  if (reason && *reason != cluster::StopSafetyReason::old_leader)
-    return cluster::StopSafety{*reason, text_of(answer, "detail")};
-  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-  return ask_cluster(run, view.self);
+  if (!reason) return Failure{client::problem_of(*reply)};
+  return cluster::StopSafety{*reason, text_of(answer, "detail")};
 }
 
 Result<int> can_stop(Run& run, const CanStopOptions& options) {
@@ -170,7 +136,7 @@ Result<int> can_stop(Run& run, const CanStopOptions& options) {
         return options.node == 0 ? ask_endpoint(run) : ask_cluster(run, NodeId{options.node});
       }));
   const cluster::StopSafety& answer = decision.answer;
-  const std::string sentence = !decision.allowed ? stop_refused(answer).value().message
+  const std::string sentence = !decision.allowed ? stop_refused(answer).error().message
                                : answer.ok()     ? answer.detail
                                                  : "allowed by --accept-gap: " + answer.detail;
   print(run,
@@ -194,7 +160,7 @@ bool takes_part(const ClusterStatus& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) return false;
   return std::ranges::any_of(leader->members, [&](const cluster::MemberView& member) {
-    return member.id == node && voter_takes_part(seen, *leader, member);
+    return member.id == node && voter_takes_part(seen, member);
   });
 }
 
@@ -212,29 +178,28 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
                         node.value)};
   }
   std::uint64_t voters = 0, others_taking_part = 0;
-  bool is_voter = false;
+  const cluster::MemberView* voter = nullptr;
   std::string missing;
   for (const cluster::MemberView& member : leader->members) {
     if (!member.voter) continue;
     ++voters;
     if (member.id == node)
-      is_voter = true;
-    else if (voter_takes_part(seen, *leader, member))
+      voter = &member;
+    else if (voter_takes_part(seen, member))
       ++others_taking_part;
     else
       missing += (missing.empty() ? "node " : ", node ") + to_string(member.id);
   }
-  if (!is_voter) return cluster::can_stop_non_voter_safely(node);
-  cluster::StopSafety answer =
-      cluster::can_stop_voter_safely(node, voters, others_taking_part,
-                                     is_space_needed(seen, *leader, node), leader->members.size());
+  if (voter == nullptr) return cluster::can_stop_non_voter_safely(node);
+  cluster::StopSafety answer = cluster::can_stop_voter_safely(
+      node, voters, others_taking_part, voter->space_needed, leader->members.size());
   if (!missing.empty()) answer.detail += " (not ready: " + missing + ")";
   return answer;
 }
 
-Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics) {
+Result<ClusterStatus> fetch_cluster_status(Run& run) {
   TRY_ASSIGN(client::Session * session, run.session());
-  ClusterStatus seen = query_cluster(*session, run.status_wait(), metrics);
+  ClusterStatus seen = query_cluster(*session, run.status_wait());
   if (seen.refused())
     return fail(Errc::unauthorized,
                 "cannot read the state of the cluster: " + seen.nodes.front().problem);

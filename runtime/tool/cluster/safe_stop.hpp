@@ -1,5 +1,5 @@
 // Decides from outside the cluster whether a node can be stopped, and waits for that. Every command
-// that restarts nodes uses these functions. They also work with nodes of release 0.5.x.
+// that restarts nodes uses these functions.
 #pragma once
 
 #include <functional>
@@ -23,7 +23,7 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node);
 
 // Collects the status of all nodes once. Fails with `unauthorized`, or with an error of
 // find_context().
-Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics = false);
+Result<ClusterStatus> fetch_cluster_status(Run& run);
 
 // Calls `attempt` until it returns true or fails, for at most `longest`. It is called at least
 // once, and receives the elapsed time. Returns the last result.

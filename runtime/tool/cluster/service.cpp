@@ -72,11 +72,10 @@ Result<int> list_services(Run& run) {
 // Sends the action `what` for the service with an idempotency key. With --dry-run, only prints the
 // plan.
 Result<int> change_service(Run& run, const ServiceOptions& options, const std::string& what,
-                           const std::string& body, const std::string& plan,
-                           const std::string& done) {
+                           const std::string& body, const std::string& done) {
   Write write{http::Method::post,
               "/v1/services/" + http::percent_encode(options.service) + "/" + what};
-  if (run.plan) return print_action_preview(run, write.target, body, plan);
+  if (run.plan) return print_action_preview(run, write.target, body);
   write.body = body;
   if (!body.empty()) write.content_type = "application/json";
   write.operation = options.operation;
@@ -86,25 +85,21 @@ Result<int> change_service(Run& run, const ServiceOptions& options, const std::s
 }
 
 Result<int> pause_service(Run& run, const ServiceOptions& options) {
-  return change_service(run, options, "pause", "", "pause service " + options.service,
-                        "service " + options.service + " is paused");
+  return change_service(run, options, "pause", "", "service " + options.service + " is paused");
 }
 
 Result<int> forget_removed_service(Run& run, const ServiceOptions& options) {
-  return change_service(run, options, "forget", "", "forget the removed service " + options.service,
-                        "forgot service " + options.service);
+  return change_service(run, options, "forget", "", "forgot service " + options.service);
 }
 
 Result<int> resume_service(Run& run, const ServiceOptions& options) {
-  return change_service(run, options, "resume", "", "resume service " + options.service,
-                        "service " + options.service + " goes on");
+  return change_service(run, options, "resume", "", "service " + options.service + " goes on");
 }
 
 Result<int> move_service(Run& run, const ServiceOptions& options) {
   const std::string node = std::to_string(options.node);
   const std::string where = options.node == 0 ? "any node" : "node " + node;
   return change_service(run, options, "move", "{\"to\":" + node + "}",
-                        "move service " + options.service + " to " + where,
                         "service " + options.service + " goes to " + where);
 }
 
@@ -184,8 +179,7 @@ std::vector<std::vector<std::string>> letter_groups(Run& run, const json::Array&
 }
 
 // Retries a group of dead letters in one request. Returns false if they must be retried one by one.
-// That happens if a letter no longer exists, the group is too large, or the node runs release
-// 0.7.0.
+// That happens if a letter no longer exists, or if the node rejects the group as too large.
 Result<bool> retry_letter_group(Run& run, const std::string& service,
                                 const std::vector<std::string>& ids) {
   if (ids.size() == 1) return false;
@@ -208,7 +202,7 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
   const auto change_one = [&](const std::string& id) {
     const std::string what = "dead letter " + id + " of service " + options.service;
     return change_service(run, options, "letters/" + http::percent_encode(id) + "/" + verb, "",
-                          verb + " " + what, what + " " + result);
+                          what + " " + result);
   };
   // The user must give either --all or the ID of a dead letter, but not both.
   if (options.all != options.letter.empty())

@@ -1,5 +1,5 @@
 // Implements `mainstay sla`. It computes the report itself from the stored time spans in which the
-// cluster was available, so it works with every release.
+// cluster was available.
 #include "runtime/cluster/sla_report.hpp"
 #include "runtime/tool/cluster/cluster_time.hpp"
 #include "runtime/tool/commands.hpp"

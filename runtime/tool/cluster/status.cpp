@@ -8,7 +8,7 @@
 
 #include "runtime/cluster/node_report.hpp"
 #include "runtime/cluster/zones.hpp"
-#include "runtime/record/regions/pairing.hpp"
+#include "runtime/doctor/wording.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/cluster/status_summary.hpp"
@@ -134,7 +134,7 @@ std::string failing_actors_of(const NodeStatus& node) {
   std::string lines;
   if (!node.view) return lines;
   for (const cluster::ActorView& actor : node.view->actors)
-    if (is_trouble(actor.state) || actor.state == "quarantined")
+    if (mainstay::doctor::is_trouble(actor.state) || actor.state == "quarantined")
       lines += fmt::format("\nnode {}: {} is {}{}", node.id.value, actor.name, actor.state,
                            actor.last_end.empty() ? "" : ": " + actor.last_end);
   return lines;
@@ -144,8 +144,7 @@ std::string failing_actors_of(const NodeStatus& node) {
 std::string cause_of(const cluster::Check& check) {
   if (check.name == "formed")
     // The check's detail is shown if it starts with "waiting", because it then says what the node
-    // is waiting for. Nodes of release 0.5 send a different detail, which is replaced by a general
-    // text.
+    // is waiting for.
     return check.detail.starts_with("waiting") ? "it is " + check.detail
                                                : "the cluster has not formed yet";
   if (check.name == "member") return "it is not a member of the cluster yet";
@@ -238,9 +237,7 @@ Result<json::Value> read_from(const Run& run, client::Session& session, const No
 // region.
 std::optional<json::Value> paired_region_of(const Run& run, client::Session& session,
                                             const ClusterStatus& seen) {
-  const NodeStatus* asked = best_informed(seen);
-  if (asked == nullptr || asked->view->cluster_version < record::regions_version) return {};
-  auto region = read_from(run, session, asked, "/v1/region?level=local");
+  auto region = read_from(run, session, best_informed(seen), "/v1/region?level=local");
   if (!region || !flag_at(*region, "paired")) return {};
   return *std::move(region);
 }

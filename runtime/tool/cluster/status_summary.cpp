@@ -124,7 +124,6 @@ SummaryLine line_of_part(const SummaryPart& part, const Result<http::Reply>& rep
   };
   if (!reply) return unknown(reply.error().message);
   if (reply->status == 403) return unknown("the token may not read this");
-  if (reply->status == 404) return unknown("the node's release does not report this");
   if (reply->status != 200) return unknown(client::problem_of(*reply).message);
   const auto response = object_of(*reply);
   return response ? part.summarize(*response) : unknown(response.error().message);

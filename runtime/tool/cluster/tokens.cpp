@@ -25,7 +25,7 @@ constexpr std::size_t id_size = 8;       // A token has the form mst_<id>_<secre
 constexpr std::size_t secret_size = 43;  // This is the length of 32 bytes in base64url.
 
 struct TokenOptions {
-  std::string name, role = "reader", expires, id, operation, after, user;
+  std::string name, role = "reader", expires, id, operation, user;
   std::vector<std::string> collections, read, calls;
   bool audit = false;
   std::uint64_t limit = 50;
@@ -264,67 +264,42 @@ Result<int> bootstrap(Run& run) {
                    hash + "\"");
 }
 
-// Reads the audit entries from the `_audit` collection, and returns them newest first. Nodes before
-// release 0.6.0 have no /v1/audit, and offer only this collection, which lists the oldest entry
-// first.
-Result<json::Array> audit_from_collection(Run& run, const TokenOptions& options) {
-  std::vector<json::Value> entries;
-  const std::string target =
-      "/v1/collections/_audit/records?limit=" + std::to_string(limits::list_records_max);
-  TRY(each_item(run, target, "records", options.after, [&](const json::Value& record) {
-    json::Value entry = json::Value::object({{"key", text(text_of(record, "key"))}});
-    const json::Value* value = record.find("value");
-    if (value != nullptr && value->is(json::Type::object))
-      for (const auto& [name, member] : value->members()) entry.set(name, member);
-    entries.push_back(std::move(entry));
-    return true;
-  }));
-  if (entries.size() > options.limit)
-    entries.erase(entries.begin(), entries.end() - static_cast<std::ptrdiff_t>(options.limit));
-  return json::Array{entries.rbegin(), entries.rend()};
-}
-
-// Returns up to `options.limit` audit entries, newest first. The field "id" is renamed to "key", so
-// that the output equals that of audit_from_collection().
+// Returns up to `options.limit` audit entries, newest first. The field "id" is renamed to "key",
+// which is its name in the output of --json.
 Result<json::Array> newest_audit_entries(Run& run, const TokenOptions& options) {
   json::Array entries;
   const std::size_t page = std::clamp<std::size_t>(options.limit, 1, limits::list_records_max);
-  const auto read = each_item(run, "/v1/audit?limit=" + std::to_string(page), "entries", "",
-                              [&](json::Value entry) {
-                                for (auto& [name, member] : entry.members())
-                                  if (name == "id") name = "key";
-                                if (options.limit > 0) entries.push_back(std::move(entry));
-                                return entries.size() < options.limit;
-                              });
-  if (read) return entries;
-  if (read.error().code == Errc::not_found) return audit_from_collection(run, options);
-  return Failure{read.error()};
+  const auto take = [&](json::Value entry) {
+    for (auto& [name, member] : entry.members())
+      if (name == "id") name = "key";
+    if (options.limit > 0) entries.push_back(std::move(entry));
+    return entries.size() < options.limit;
+  };
+  TRY(each_item(run, "/v1/audit?limit=" + std::to_string(page), "entries", "", take));
+  return entries;
 }
 
 Result<int> show_whoami(Run& run) {
-  const auto identity = run.get("/v1/identity");
-  if (!identity && identity.error().code == Errc::not_found)
-    return fail(Errc::not_found, "`mainstay whoami` needs release 0.6.0 or later on the node");
-  if (!identity) return Failure{identity.error()};
+  TRY_ASSIGN(const json::Value identity, run.get("/v1/identity"));
   std::string collections;
-  for (const json::Value& name : items_at(*identity, "collections"))
+  for (const json::Value& name : items_at(identity, "collections"))
     collections += (collections.empty() ? "" : ", ") + cell_of(&name);
-  for (const json::Value& name : items_at(*identity, "read"))
+  for (const json::Value& name : items_at(identity, "read"))
     collections += (collections.empty() ? "" : ", ") + cell_of(&name) + " (read only)";
   if (collections.empty())
     // An empty list grants no collection, and a missing list grants all.
     collections =
-        json::find(*identity, "collections", json::Type::array) != nullptr ? "none" : "all";
-  if (flag_at(*identity, "audit")) collections += ", and the audit log";
-  const std::string expires = text_of(*identity, "expires");
-  std::string table = table_text({{"name", text_of(*identity, "name")},
-                                  {"role", text_of(*identity, "role")},
+        json::find(identity, "collections", json::Type::array) != nullptr ? "none" : "all";
+  if (flag_at(identity, "audit")) collections += ", and the audit log";
+  const std::string expires = text_of(identity, "expires");
+  std::string table = table_text({{"name", text_of(identity, "name")},
+                                  {"role", text_of(identity, "role")},
                                   {"collections", collections},
                                   {"expires", expires.empty() ? "never" : expires}});
-  for (const json::Value& grant : items_at(*identity, "calls"))
+  for (const json::Value& grant : items_at(identity, "calls"))
     table += "may call     " + cell_of(&grant) + "\n";
   table.pop_back();
-  return print(run, *identity, table);
+  return print(run, identity, table);
 }
 
 Result<int> audit(Run& run, const TokenOptions& options) {

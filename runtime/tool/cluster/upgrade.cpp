@@ -61,11 +61,6 @@ Result<upgrade::Lowering> lowering_to(Run& run, record::ClusterVersion version) 
   return upgrade::Lowering{version, number_at(change, "rows"), number_at(change, "lossy")};
 }
 
-void print_plan_warnings(Run& run, const json::Value& plan) {
-  for (const json::Value& effect : items_at(plan, "effects"))
-    if (flag_at(effect, "warning")) print_notice(run, text_of(effect, "text"));
-}
-
 // Prints the warnings for a downgrade, and returns the description from a node's dry run. The
 // description must come from a node, because the tool has no data about the other region's versions
 // or about later releases. The result is empty if this is not a downgrade, or if the dry run fails,
@@ -264,21 +259,6 @@ Result<json::Value> ask_upgrade(Run& run, const UpgradeOptions& options, const s
   return object_of(reply);
 }
 
-// Ends a downgrade that the older release has left soaking, and returns its plan. If that would
-// raise the cluster version, the decision stays with the operator.
-Result<json::Value> finish_downgrade(Run& run, json::Value plan) {
-  if (text_of(plan, "state") != "soaking" ||
-      !upgrade::is_older(text_of(plan, "to"), text_of(plan, "from")))
-    return plan;
-  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-  const auto raises = [&view](const cluster::MemberView& member) {
-    return member.cluster_version_max > view.cluster_version;
-  };
-  if (std::ranges::any_of(view.members, raises)) return plan;
-  TRY(ask_upgrade(run, {}, "/finalize", json::Value::object()));
-  return wait_for_upgrade(run, finalize_max);
-}
-
 Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const Millis wait_max, config::parse_duration(options.wait_max));
   if (run.plan) return check_upgrade(run, options);
@@ -297,8 +277,7 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   if (!options.wait)
     return print(run, answer,
                  "the upgrade to release " + options.to + " begins: mainstay upgrade status");
-  TRY_ASSIGN(json::Value reached, wait_for_upgrade(run, wait_max));
-  TRY_ASSIGN(const json::Value plan, finish_downgrade(run, std::move(reached)));
+  TRY_ASSIGN(const json::Value plan, wait_for_upgrade(run, wait_max));
   return print(run, plan, "all nodes run release " + options.to);
 }
 
@@ -327,11 +306,8 @@ Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
       return Failure{change.error()};
     return print_plan(run, fmt::format("raise the cluster version to {}", version));
   }
-  http::Call call{http::Method::post, "/v1/cluster/version"};
-  call.headers.emplace_back("Content-Type", "application/json");
-  call.body = Bytes{json::to_text(json::Value::object({{"to", number(version)}}))};
-  TRY_ASSIGN(const http::Reply reply, run.ask(call));
-  TRY_ASSIGN(const json::Value done, object_of(reply));
+  const json::Value body = json::Value::object({{"to", number(version)}});
+  TRY_ASSIGN(const json::Value done, post_json(run, "/v1/cluster/version", json::to_text(body)));
   return print(run, done, text_of(done, "result"));
 }
 
@@ -368,11 +344,10 @@ void add_rollout_options(Run& run, CLI::App* command, const UpgradeOptionsPtr& o
   add_operation(run, command, options->operation);
 }
 
-// Describes a subcommand that controls a running upgrade. `what` is its help text, `plan` its
-// dry-run text, and `done` its success message. If `done` is null, the command waits for the
-// result.
+// Describes a subcommand that controls a running upgrade. `what` is its help text, and `done` its
+// success message. If `done` is null, the command waits for the result.
 struct Steering {
-  const char *name, *what, *plan, *done;
+  const char *name, *what, *done;
   // The action's name in the API path. It is also accepted as an alias of the command.
   const char* action = name;
 };
@@ -396,8 +371,7 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
         return print(run, *plan, upgrade_sentence(*plan));
     }
     if (run.plan)
-      return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
-                                  steering.plan);
+      return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "");
     // Before a rollback, print the warnings of a node's dry run.
     if (std::string_view{steering.name} == "rollback") {
       TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
@@ -463,25 +437,21 @@ void add_upgrade_commands(CLI::App& app, Run& run) {
                            "Compare each node's latency and memory before and after the upgrade."),
      [&run] { return compare_releases(run); });
 
-  add_upgrade_steering(
-      run, group,
-      {"pause", "Pause the upgrade before it restarts the next node.",
-       "pause the upgrade before the next node", "no further node goes to the release"});
-  add_upgrade_steering(
-      run, group,
-      {"resume", "Resume a paused upgrade.", "resume the upgrade", "the upgrade goes on"});
+  add_upgrade_steering(run, group,
+                       {"pause", "Pause the upgrade before it restarts the next node.",
+                        "no further node goes to the release"});
+  add_upgrade_steering(run, group, {"resume", "Resume a paused upgrade.", "the upgrade goes on"});
   add_upgrade_steering(run, group,
                        {"rollback",
                         "Roll all nodes back to the previous release. You can roll back until the "
                         "upgrade is finalized.",
-                        "roll all nodes back to the previous release",
                         "the nodes go back: mainstay upgrade status", "back"});
   add_upgrade_steering(
       run, group,
       {"finalize",
        "Finalize an upgrade after all nodes run the new release. After this command, you cannot "
        "roll back. To return to an older release, use `mainstay downgrade`.",
-       "finalize the upgrade, after which it cannot be rolled back", nullptr});
+       nullptr});
   add_exercise_command(*group, run);
 
   const auto down = std::make_shared<UpgradeOptions>();

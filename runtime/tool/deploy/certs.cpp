@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "runtime/base/url.hpp"
 #include "runtime/tls/certificates.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
@@ -23,17 +24,12 @@ struct CertsOptions {
 };
 using CertsOptionsPtr = std::shared_ptr<CertsOptions>;
 
-// Extracts the host from an endpoint or a URL.
-std::string host_in(std::string text) {
-  if (const std::size_t scheme = text.find("://"); scheme != std::string::npos)
-    text.erase(0, scheme + 3);
-  text.erase(std::min(text.find('/'), text.size()));
-  if (text.starts_with('[')) return text.substr(1, std::min(text.find(']'), text.size()) - 1);
-  const std::size_t colon = text.find(':');
-  // Several colons mean an IPv6 address without a port.
-  if (colon != std::string::npos && text.find(':', colon + 1) == std::string::npos)
-    text.erase(colon);
-  return text;
+// Extracts the host from an endpoint or a URL. Any other text, such as an IPv6 address without
+// brackets, is returned unchanged.
+std::string host_in(const std::string& text) {
+  const auto url = split_url(text.contains("://") ? text : "https://" + text);
+  if (!url || url->has_credentials) return text;
+  return url->host.starts_with('[') ? url->host.substr(1, url->host.size() - 2) : url->host;
 }
 
 std::vector<std::string> hosts_in(const CertsOptions& options) {

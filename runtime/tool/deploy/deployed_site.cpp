@@ -1,5 +1,6 @@
 #include "runtime/tool/deploy/deployed_site.hpp"
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/new_file.hpp"
@@ -16,6 +17,16 @@ constexpr std::pair<const char*, fs::path DeployedSite::*> related_directories[]
     {"peer", &DeployedSite::peer},
     {"arbiter", &DeployedSite::arbiter},
     {"definitions", &DeployedSite::definitions}};
+
+// The fields of deployment.json, except for the hosts and the related directories.
+void deployed_site_fields(json::Fields& f, DeployedSite& site) {
+  f("cluster", site.cluster);
+  f("unfinished", site.unfinished);
+  f("restored", site.restored);
+  f("times", site.times);
+  f.optional("backups", site.has_backups);
+  f.optional("shares", site.shares);
+}
 
 }  // namespace
 
@@ -37,27 +48,15 @@ Result<DeployedSite> DeployedSite::read(const fs::path& directory) {
   for (const auto& [name, member] : related_directories)
     if (const std::string path = text_of(*saved, name); !path.empty())
       site.*member = fs::proximate(directory / path, error);
-  site.cluster = text_of(*saved, "cluster");
-  site.has_backups = json::flag_at(*saved, "backups");
-  for (const json::Value& share : items_at(*saved, "shares")) site.shares.insert(cell_of(&share));
-  site.unfinished = text_of(*saved, "unfinished");
-  site.restored = text_of(*saved, "restored");
-  for (const json::Value& word : items_at(*saved, "times")) site.times.push_back(cell_of(&word));
+  json::read_into(*saved, site, deployed_site_fields);
   return site;
 }
 
 Result<void> DeployedSite::save() const {
-  json::Array logins, words, paths;
+  json::Array logins;
   for (const DeployHost& host : hosts) logins.push_back(text(host.login));
-  for (const std::string& word : times) words.push_back(text(word));
-  json::Value saved = json::Value::object({{"hosts", json::Value::array(std::move(logins))},
-                                           {"cluster", text(cluster)},
-                                           {"unfinished", text(unfinished)},
-                                           {"restored", text(restored)},
-                                           {"times", json::Value::array(std::move(words))}});
-  if (has_backups) saved.set("backups", json::Value::boolean(true));
-  for (const std::string& share : shares) paths.push_back(text(share));
-  if (!paths.empty()) saved.set("shares", json::Value::array(std::move(paths)));
+  json::Value saved = json::Value::object({{"hosts", json::Value::array(std::move(logins))}});
+  json::write_into(saved, *this, deployed_site_fields);
   TRY(sys::make_directory(directory));
   std::error_code error;
   for (const auto& [name, member] : related_directories)

@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "runtime/sys/links.hpp"
-#include "runtime/tool/cluster/safe_stop.hpp"
+#include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_definitions.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
@@ -363,7 +363,6 @@ Result<void> Deployment::carry_out() {
   // Then update each host, in the sorted order.
   for (HostSteps* each : order) {
     print_notice(*run_, "setting up " + each->host.login);
-    if (restarts_ready_node(each->steps)) TRY(wait_until_old_leader_allows_stop(each->host.node));
     auto done = run_on(*each, DeployMode::apply, start_);
     if (!done && each != order.front())
       done.error().message +=
@@ -471,20 +470,6 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
     TRY(content.empty() ? sys::remove_durably(parcel / name)
                         : sys::write_file_durably(parcel / name, content));
   return pack_definitions(definitions(), each.configuration, parcel);
-}
-
-// Waits until the node is safe to stop, but only if the leader runs release 0.5. With a later
-// leader, host.sh does this check itself. With a 0.5 leader, the script can only query /readyz,
-// which ignores replication lag in that release. The tool has the admin token, so it can read the
-// lag from the cluster's status instead.
-Result<void> Deployment::wait_until_old_leader_allows_stop(NodeId node) const {
-  TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
-  const auto seen = fetch_cluster_status(site.run());
-  const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
-  // A leader reports the number of voters only from release 0.6.0 on, so `voters != 0` means that
-  // the leader is new enough.
-  if (view == nullptr || !view->leader || view->voters != 0) return {};
-  return wait_until_safe_to_stop(site.run(), node, std::chrono::seconds{ready_seconds}, false);
 }
 
 Result<std::vector<std::string>> Deployment::run_on(const HostSteps& each, DeployMode mode,

@@ -93,9 +93,6 @@ class Deployment {
   // packages are empty files with the right names.
   Result<void> make_parcel(const HostSteps& each, bool named_only,
                            const std::filesystem::path& parcel);
-  // If the leader runs release 0.5, waits until `node` is safe to stop. With a later leader, the
-  // host script does that itself.
-  Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
   // Runs the host script on one host, and returns the steps that it reports.
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
   // Fails with `conflict` if a host could get a credential that another host has retired.

@@ -27,9 +27,3 @@ void note_who_answers(Evidence& evidence);
 HostSeen inspect_data(const std::string& data_directory);
 
 }  // namespace mainstay::tool::doctor
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::tool::doctor {
-inline constexpr auto& look_at_data = inspect_data;
-inline constexpr auto& look_at_host = inspect_host;
-}  // namespace mainstay::tool::doctor

@@ -29,8 +29,3 @@ struct EnvironmentHeader {
 EnvironmentHeader read_environment(const std::filesystem::path& data_file);
 
 }  // namespace mainstay::tool::doctor
-
-// Aliases that keep code written for earlier releases compiling.
-namespace mainstay::tool::doctor {
-inline constexpr auto& look_at_directory = inspect_directory;
-}  // namespace mainstay::tool::doctor

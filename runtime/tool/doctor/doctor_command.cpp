@@ -49,9 +49,9 @@ Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, 
   return doctor::problems_in(document);
 }
 
-// Returns a node's findings about the stored state. A node of release 0.5 cannot provide them. If
-// the request fails, this returns no findings and reads the stored state into `evidence` instead,
-// so that the tool checks it by the same rules.
+// Returns a node's findings about the stored state. If the request fails, for example because
+// this host cannot reach the leader, this returns no findings and reads the stored state into
+// `evidence` instead, so that the tool checks it by the same rules.
 std::vector<doctor::Problem> inspect_stored_state(client::Session& session, Run& run,
                                                   doctor::Evidence& evidence) {
   const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
@@ -104,18 +104,6 @@ void print_all_clear(std::ostream& out, const doctor::Evidence& evidence, bool h
       << ".\n";
 }
 
-void warn_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
-  const cluster::ClusterView* leader = doctor::leader_view(evidence);
-  const doctor::NodeSeen* node =
-      leader == nullptr ? nullptr : doctor::find_node(evidence, leader->self);
-  // A leader that reports metrics, but not the cluster time, is older than release 0.6.0.
-  if (node != nullptr && node->metrics.contains("mainstay_uptime_seconds") &&
-      !node->metrics.contains("mainstay_cluster_time_seconds"))
-    print_notice(run,
-                 "the cluster time was not checked, because that needs release 0.6.0 or later on "
-                 "the leader");
-}
-
 Result<int> examine(Run& run, const DoctorOptions& options) {
   if (options.list) {
     run.world.out << doctor::conditions_document();
@@ -139,7 +127,6 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     const cluster::ClusterView* view = doctor::newest_view(evidence);
     if (view != nullptr && view->formed) from_node = inspect_stored_state(*session, run, evidence);
   }
-  if (!run.json) warn_if_time_is_unchecked(run, evidence);
   inspect_hosts(run, options, evidence);
   std::vector<doctor::Problem> own;
   for (const doctor::Finding& finding : doctor::examine(evidence))

@@ -168,7 +168,7 @@ class RegionDrill {
   MonotonicTime now() const { return primary_.run->world.clock.monotonic(); }
 
   // Checks that both regions can run the same adapters and services, because the homes must move in
-  // both directions. Nodes of release 0.6 do not check this themselves.
+  // both directions. A hand-over itself checks only the receiving region.
   Result<void> find_duties() {
     TRY_ASSIGN(duties_, drilled_duties(primary_));
     TRY_ASSIGN(const DrilledDuties others, drilled_duties(standby_));

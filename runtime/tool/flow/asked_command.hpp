@@ -13,8 +13,3 @@ namespace mainstay::tool {
 Result<int> print_when_started(Run& run, json::Value asked, const std::string& hint);
 
 }  // namespace mainstay::tool
-
-// Old names that remain for compatibility with earlier releases.
-namespace mainstay::tool {
-inline constexpr auto& tell_begin = print_when_started;
-}  // namespace mainstay::tool

@@ -36,8 +36,9 @@ class ClusterCopy final : public cluster::Port {
     const std::uint64_t index = state_->counters().applied_index + 1;
     command.operation = "copy-" + std::to_string(index);
     // The command is applied like a log entry, with placeholders for the node, boot and term.
-    const record::LogBatch batch{sys::millis_of(wall()),
-                                 {{NodeId{1}, BootId{1}, 1, {std::move(command)}}}};
+    record::LogBatch batch{sys::millis_of(wall()),
+                           {{NodeId{1}, BootId{1}, 1, {std::move(command)}}}};
+    batch.batches[0].version = static_cast<std::uint16_t>(record::newest_version());
     return record::apply(*state_, declarations_, index, 1, batch, {limits::retention_window_ms})
         .at(0)
         .outcomes.at(0);

@@ -86,17 +86,26 @@ Result<json::Value> send(Run& run, const FlowOptions& options, http::Method meth
   return object_of(reply);
 }
 
-// Sends a request that takes effect at once, and prints `done`. A dry run prints `plan` instead.
-// For a POST request, it also asks the node for a preview.
-Result<int> change(Run& run, const FlowOptions& options, http::Method method,
-                   const std::string& target, const json::Value& body, const std::string& plan,
-                   const std::string& done, Sender sender = send_write) {
-  if (run.plan && method != http::Method::post) return print_plan(run, plan);
+// Sends a POST request that takes effect at once, and prints `done`. A dry run prints the node's
+// plan instead.
+Result<int> change(Run& run, const FlowOptions& options, const std::string& target,
+                   const json::Value& body, const std::string& done, Sender sender = send_write) {
   if (run.plan)
-    return print_action_preview(run, target, body.is(json::Type::null) ? "" : json::to_text(body),
-                                plan);
-  TRY_ASSIGN(const json::Value answer, send(run, options, method, target, body, sender));
+    return print_action_preview(run, target, body.is(json::Type::null) ? "" : json::to_text(body));
+  TRY_ASSIGN(const json::Value answer,
+             send(run, options, http::Method::post, target, body, sender));
   return print(run, answer, done);
+}
+
+// Prints the node's plan for a POST request, or `plan` if the route has no dry run. Such a route
+// rejects the parameter only after it has checked the token.
+Result<int> preview_or_describe(Run& run, const std::string& target, const json::Value& body,
+                                const std::string& plan) {
+  auto printed = print_action_preview(run, target, json::to_text(body));
+  const bool has_no_dry_run = !printed && printed.error().code == Errc::invalid_argument &&
+                              printed.error().message.contains("parameter 'dry_run'");
+  if (has_no_dry_run) return print_plan(run, plan);
+  return printed;
 }
 
 // Submits a command that the adapter runs asynchronously, and reports whether it has started.
@@ -104,8 +113,8 @@ Result<int> change(Run& run, const FlowOptions& options, http::Method method,
 Result<int> ask(Run& run, const FlowOptions& options, const std::string& what,
                 const json::Value& body, const std::string& plan, const std::string& hint) {
   if (run.plan)
-    return print_action_preview(run, adapter_target(options, what), json::to_text(body),
-                                plan + " adapter " + options.adapter + ": " + json::to_text(body));
+    return preview_or_describe(run, adapter_target(options, what), body,
+                               plan + " adapter " + options.adapter + ": " + json::to_text(body));
   TRY_ASSIGN(json::Value asked,
              send(run, options, http::Method::post, adapter_target(options, what), body));
   return print_when_started(run, std::move(asked), hint);
@@ -198,7 +207,7 @@ Result<int> reconciliations(Run& run, const FlowOptions& options) {
   const auto has_undecided = [](const json::Value& row) {
     return row.find("undecided") != nullptr;
   };
-  // The other columns already explain these results. A node of an earlier release gives none.
+  // The other columns already explain these results.
   const auto needs_reason = [](const json::Value& row) {
     const std::string result = text_of(row, "result");
     return !result.empty() && result != "passed" && result != "discrepancies";
@@ -212,39 +221,32 @@ Result<int> reconciliations(Run& run, const FlowOptions& options) {
 // --- Commands that control an adapter ---
 
 Result<int> pause(Run& run, const FlowOptions& options) {
-  return change(run, options, http::Method::post, adapter_target(options, "/pause"), {},
-                "pause adapter " + options.adapter + ". Pending work stays queued",
+  return change(run, options, adapter_target(options, "/pause"), {},
                 "adapter " + options.adapter + " is paused", send_steering);
 }
 
 Result<int> forget_adapter(Run& run, const FlowOptions& options) {
-  return change(run, options, http::Method::post, adapter_target(options, "/forget"), {},
-                "forget the removed adapter " + options.adapter,
+  return change(run, options, adapter_target(options, "/forget"), {},
                 "forgot adapter " + options.adapter);
 }
 
 Result<int> resume(Run& run, const FlowOptions& options) {
-  return change(run, options, http::Method::post, adapter_target(options, "/resume"), {},
-                "resume adapter " + options.adapter, "adapter " + options.adapter + " goes on",
-                send_steering);
+  return change(run, options, adapter_target(options, "/resume"), {},
+                "adapter " + options.adapter + " goes on", send_steering);
 }
 
 // Ends the verification that follows a restore or take-over, during which the adapter is "in
 // doubt".
 Result<int> trust(Run& run, const FlowOptions& options) {
-  return change(
-      run, options, http::Method::post, adapter_target(options, "/trust"), {},
-      "end the verification of adapter " + options.adapter +
-          ". The adapter would then send new operations without first checking the external system",
-      "adapter " + options.adapter + " is not in doubt any more");
+  return change(run, options, adapter_target(options, "/trust"), {},
+                "adapter " + options.adapter + " is not in doubt any more");
 }
 
 Result<int> move(Run& run, const FlowOptions& options) {
   const std::string node = std::to_string(options.node);
   const std::string where = options.node == 0 ? "any node" : "node " + node;
-  return change(run, options, http::Method::post, adapter_target(options, "/move"),
+  return change(run, options, adapter_target(options, "/move"),
                 json::Value::object({{"to", json::Value::number(node)}}),
-                "move adapter " + options.adapter + " to " + where,
                 "adapter " + options.adapter + " goes to " + where, send_steering);
 }
 
@@ -294,17 +296,19 @@ Result<int> reconcile(Run& run, const FlowOptions& options) {
 Result<int> explain(Run& run, const FlowOptions& options) {
   const json::Value body = json::Value::object(
       {{"name", text(options.name)}, {"key", text(options.key)}, {"reason", text(options.reason)}});
-  return change(run, options, http::Method::post, adapter_target(options, "/discrepancies/explain"),
-                body, "accept discrepancy " + options.key + " of " + options.name,
-                "explained; it is open again when it changes");
+  const std::string target = adapter_target(options, "/discrepancies/explain");
+  const std::string plan = "accept discrepancy " + options.key + " of " + options.name;
+  if (run.plan) return preview_or_describe(run, target, body, plan);
+  return change(run, options, target, body, "explained; it is open again when it changes");
 }
 
 Result<int> reopen(Run& run, const FlowOptions& options) {
   const json::Value body =
       json::Value::object({{"name", text(options.name)}, {"key", text(options.key)}});
-  return change(run, options, http::Method::post, adapter_target(options, "/discrepancies/reopen"),
-                body, "reopen discrepancy " + options.key + " of " + options.name,
-                "the discrepancy is open again");
+  const std::string target = adapter_target(options, "/discrepancies/reopen");
+  const std::string plan = "reopen discrepancy " + options.key + " of " + options.name;
+  if (run.plan) return preview_or_describe(run, target, body, plan);
+  return change(run, options, target, body, "the discrepancy is open again");
 }
 
 // Returns true if this dead letter is skipped when letters are selected for replay by filters. A
@@ -319,8 +323,7 @@ Result<int> replay(Run& run, const FlowOptions& options) {
   if (!options.group.empty())
     return change_letter_group(run, options.adapter, options.group, "replay");
   if (!options.letter.empty())
-    return change(run, options, http::Method::post, letter_target(options, "/replay"), {},
-                  "replay dead letter " + options.letter,
+    return change(run, options, letter_target(options, "/replay"), {},
                   "letter " + options.letter + " is tried again");
   if (run.plan) {
     TRY_ASSIGN(json::Array found, items_of(run, letters_target(options, "parked"), "letters"));
@@ -344,9 +347,10 @@ Result<int> edit(Run& run, const FlowOptions& options) {
   TRY_ASSIGN(const std::string content, json_text_of(run, options.body, options.file));
   json::Value body = json::Value::object({{"body", text(content)}});
   add(body, "content_type", options.content_type);
-  return change(run, options, http::Method::put, letter_target(options), body,
-                "change the body of dead letter " + options.letter,
-                "letter " + options.letter + " has a new body; flow replay tries it");
+  if (run.plan) return print_plan(run, "change the body of dead letter " + options.letter);
+  TRY_ASSIGN(const json::Value answer,
+             send(run, options, http::Method::put, letter_target(options), body));
+  return print(run, answer, "letter " + options.letter + " has a new body; flow replay tries it");
 }
 
 Result<int> discard(Run& run, const FlowOptions& options) {
@@ -354,8 +358,7 @@ Result<int> discard(Run& run, const FlowOptions& options) {
     return change_letter_group(run, options.adapter, options.group, "discard");
   if (options.letter.empty())
     return fail(Errc::invalid_argument, "give either the name of a dead letter or --group");
-  return change(run, options, http::Method::post, letter_target(options, "/discard"), {},
-                "discard dead letter " + options.letter + ", so that it is never retried",
+  return change(run, options, letter_target(options, "/discard"), {},
                 "letter " + options.letter + " is given up");
 }
 

@@ -62,7 +62,7 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
   // The summary's verdict is a sentence that says where the document is and what blocks it. It is
   // printed if the document is blocked or delayed, or if no trace was found and the search was
   // incomplete. The summary is requested even without a trace, because it also finds a dead letter
-  // that has no trace ID. Errors are ignored, because release 0.5 has no summary.
+  // that has no trace ID. Errors are ignored, because the trace is useful without the summary.
   if (const auto summary = run.get(target + "/summary");
       summary && (is_held_up(*summary) || (!trace && !json::flag_at(*summary, "complete", true))))
     print_notice(run, verdict_line(*summary));

@@ -37,8 +37,3 @@ Result<int> run_one_cluster(const Run& run, const torture::TortureOptions& wante
 void add_exercise_command(CLI::App& upgrade, Run& run);
 
 }  // namespace mainstay::tool
-
-// Old names that remain for compatibility with earlier releases.
-namespace mainstay::tool {
-inline constexpr auto& tell_faults = print_faults;
-}  // namespace mainstay::tool

@@ -240,15 +240,11 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
 }
 
 // Runs the query. For `orders`, it adds the local date as `today`, so that orders become overdue at
-// the user's midnight. Nodes of release 0.7 reject that parameter, so a rejected query is repeated
-// without it.
-Result<int> run_with_local_date(Run& run, const QuestionCommand& asked) {
+// the user's midnight.
+Result<int> run_with_local_date(Run& run, QuestionCommand asked) {
   if (asked.command->get_name() == "orders" && !asked.query.contains("today")) {
     const std::time_t now = std::chrono::system_clock::to_time_t(run.world.clock.wall());
-    QuestionCommand dated = asked;
-    dated.query["today"] = fmt::format("{:%F}", fmt::localtime(now));
-    auto code = run_question(run, dated);
-    if (code || code.error().code != Errc::invalid_argument) return code;
+    asked.query["today"] = fmt::format("{:%F}", fmt::localtime(now));
   }
   return run_question(run, asked);
 }

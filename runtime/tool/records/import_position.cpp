@@ -2,13 +2,12 @@
 
 #include <filesystem>
 
-#include <fmt/format.h>
-
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/context.hpp"
-#include "runtime/tool/document.hpp"
 
 namespace mainstay::tool {
 
@@ -25,14 +24,26 @@ std::string state_directory(const config::Settings& environment) {
   return home.empty() ? "" : home + "/.local/state";
 }
 
+void import_position_fields(json::Fields& f, ImportPosition& position) {
+  int format = f.is_reading() || position.has_old_hash ? 1 : 2;
+  f("format", format);
+  if (f.is_reading()) position.has_old_hash = format < 2;
+  f("lines", position.lines);
+  f("items", position.items);
+  f("last", position.last);
+  f("refused", position.refused);
+  f("cluster", position.cluster);
+  f("began", position.began);
+  f("ended", position.ended);
+  f("options", position.options);
+}
+
 }  // namespace
 
 std::string to_text(const ImportPosition& position, const std::string& collection) {
-  return fmt::format(R"({{"collection":{},"format":{},"lines":{},"items":{},"last":"{}",)"
-                     R"("refused":{},"cluster":"{}","began":{},"ended":{},"options":"{}"}})",
-                     json::to_text(text(collection)), position.has_old_hash ? 1 : 2, position.lines,
-                     position.items, position.last, position.refused, position.cluster,
-                     position.began, position.ended, position.options);
+  json::Value saved = json::Value::object({{"collection", json::Value::string(collection)}});
+  json::write_into(saved, position, import_position_fields);
+  return json::to_text(saved);
 }
 
 Result<ImportPosition> parse_position(const std::string& text, const std::string& collection) {
@@ -41,15 +52,7 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
     return fail(
         Errc::corrupt,
         "cannot read the saved import position. Use --restart to import from the beginning");
-  ImportPosition position{.lines = number_at(*document, "lines"),
-                          .items = number_at(*document, "items"),
-                          .last = text_of(*document, "last"),
-                          .refused = number_at(*document, "refused"),
-                          .cluster = text_of(*document, "cluster"),
-                          .began = number_at(*document, "began"),
-                          .ended = number_at(*document, "ended"),
-                          .has_old_hash = number_at(*document, "format") < 2,
-                          .options = text_of(*document, "options")};
+  auto position = json::read<ImportPosition>(*document, import_position_fields);
   const std::string other = text_of(*document, "collection");
   if (other == collection) return position;
   if (position.items == 0) return ImportPosition{};

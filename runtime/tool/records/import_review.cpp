@@ -55,9 +55,7 @@ Result<void> ImportReview::read_stored(const std::string& prefix) {
   };
   TRY(each_item(run_, target, "records", "", take));
   if (tombstones_ == 0 || known_[review_hash(prefix)].is_stored) return {};
-  const auto read = each_item(run_, target + "&deleted=true", "records", "", take);
-  // The nodes of old releases cannot list deletions.
-  if (!read && read.error().code != Errc::invalid_argument) return Failure{read.error()};
+  TRY(each_item(run_, target + "&deleted=true", "records", "", take));
   return {};
 }
 

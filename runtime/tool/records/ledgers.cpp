@@ -93,15 +93,6 @@ Result<int> entries(Run& run, const LedgerOptions& options) {
       options.authors);
 }
 
-// Returns the query parameter that filters by a dimension. The form dimensions[NAME] is used only
-// if the name clashes with another parameter, because nodes before release 0.6.0 support only plain
-// names.
-std::string filter_parameter(const std::string& dimension) {
-  const bool taken =
-      dimension == "by" || dimension == "after" || dimension == "limit" || dimension == "level";
-  return taken ? "dimensions[" + dimension + "]" : dimension;
-}
-
 // Prints the balances. Filters such as "item=A" become query parameters. The dimensions become
 // columns, in the order in which the node returns them.
 Result<int> balances(Run& run, const LedgerOptions& options) {
@@ -111,7 +102,7 @@ Result<int> balances(Run& run, const LedgerOptions& options) {
     if (equals == std::string::npos || equals == 0)
       return fail(Errc::invalid_argument,
                   "'" + condition + "' is not a valid filter. Use DIMENSION=VALUE, such as item=A");
-    filters += "&" + http::percent_encode(filter_parameter(condition.substr(0, equals))) + "=" +
+    filters += "&" + http::percent_encode("dimensions[" + condition.substr(0, equals) + "]") + "=" +
                http::percent_encode(condition.substr(equals + 1));
   }
   if (!options.by.empty()) filters += "&by=" + http::percent_encode(options.by);

@@ -77,8 +77,6 @@ Result<void> await_news_of_peer(Run& run) {
 // information about the peer.
 Result<int> act_on_region(Run& run, const RegionOptions& options, http::Method method,
                           const std::string& path, const json::Value& body) {
-  // This request fails with a clear error if the nodes' release does not support regions.
-  TRY(get_region(run, "?level=local"));
   if (!run.plan && (path == "hand-over" || path.starts_with("homes/")))
     TRY(await_news_of_peer(run));
   return run_planned_action(run, {.method = method,
@@ -132,7 +130,6 @@ Result<int> take_over_region(Run& run, const RegionOptions& options) {
 }
 
 Result<int> export_unsent(Run& run, const RegionOptions& options) {
-  TRY(get_region(run, "?level=local"));
   std::string target = "/v1/region/unsent?limit=1000";
   if (options.after != 0) target += "&since=" + std::to_string(options.after);
   std::uint64_t count = 0, declarations = 0;

@@ -102,10 +102,7 @@ RegionStatus region_status_of(const json::Value& document) {
 }
 
 Result<json::Value> get_region(Run& run, const std::string& query) {
-  auto document = run.get("/v1/region" + query);
-  if (!document && document.error().code == Errc::not_found)
-    return fail(Errc::not_found, "regions need release 0.6.0 or later on the nodes");
-  return document;
+  return run.get("/v1/region" + query);
 }
 
 std::string region_summary(const json::Value& document) {

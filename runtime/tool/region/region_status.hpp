@@ -36,7 +36,7 @@ struct RegionStatus {
 };
 
 RegionStatus region_status_of(const json::Value& document);
-// Fails with `not_found` if the nodes' release does not support regions.
+// Sends GET /v1/region. `query` is empty, or starts with "?".
 Result<json::Value> get_region(Run& run, const std::string& query = {});
 
 // Returns a one-line summary of a paired cluster, followed by two lines for each problem.

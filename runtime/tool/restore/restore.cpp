@@ -17,6 +17,7 @@
 #include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/consensus/restored_formation.hpp"
+#include "runtime/integration/hub/collections.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
@@ -103,15 +104,27 @@ Result<backup::Rebuilt> read_records(const Run& run, const config::Config& confi
   return rebuild.run([&] { return store::RowImport::begin(options, run.world.random); });
 }
 
+// The declaration of hub::effects in release 0.9.0, which may restore other nodes with the same
+// plan of format 2. The hub adds the newer indexes when it starts.
+constexpr const char* effects_of_format_2 =
+    R"({"description":"What shall happen outside, and its receipt","indexes":[)"
+    R"({"name":"open","pointer":"/open"},{"name":"subject","pointer":"/subject"},)"
+    R"({"name":"trace","pointer":"/trace"},{"name":"state","pointer":"/state"}]})";
+
 // Returns the writes that pause the adapters and services. `plan` is the plan file with which
 // several nodes restore the same state, or null. All these nodes must make the same writes, so the
 // plan's list of definitions is used instead of the files on this host.
 std::vector<record::Action> pause_actions(const config::Config& config,
                                           const record::StateReader& view,
                                           const RestorePlan* plan) {
-  if (plan == nullptr) return rest_everything(view, defined_on_host(config));
+  if (plan == nullptr) return backup::rest_everything(view, defined_on_host(config));
   if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined);
-  return rest_everything(view, plan->defined);
+  std::vector<record::Action> actions = backup::rest_everything(view, plan->defined);
+  if (plan->format == 2)
+    for (record::Action& action : actions)
+      if (action.kind == record::ActionKind::declare && action.key == integration::hub::effects)
+        action.value = Bytes{std::string{effects_of_format_2}};
+  return actions;
 }
 
 // Returns the later clusters whose logs the restore reads. The repository's list can grow between
@@ -134,7 +147,7 @@ Result<backup::Clusters> successors_to_read(const OpenedSource& source,
 // Fails if this host defines an adapter or service that the plan would not pause.
 Result<void> check_plan_pauses_all(const config::Config& config, const record::StateReader& view,
                                    const RestorePlan& plan) {
-  const auto names = left_running(view, plan.defined, defined_on_host(config));
+  const auto names = backup::left_running(view, plan.defined, defined_on_host(config));
   if (names.empty()) return {};
   return fail(Errc::precondition_failed,
               fmt::format("neither the backup nor the plan knows these adapters or services, so "
@@ -193,14 +206,15 @@ Result<backup::UndoneLog> review_undone_log(const Run& run, const OpenedSource& 
   return log;
 }
 
-// Returns the rows that list the outbound operations that were sent after the restore point. They
-// are left out for a backup from before cluster version 5, so that this release and release 0.7.0
-// restore the same state from such a backup.
+// Returns the rows that list the outbound operations that were sent after the restore point.
+// Release 0.9.0 leaves them out for a backup from before cluster version 5. They are therefore left
+// out here too if that release can restore other nodes with the same plan.
 std::vector<record::Action> undone_operations(const Run& run, const OpenedSource& source,
-                                              backup::UndoneLog log) {
+                                              const RestorePlan* plan, backup::UndoneLog log) {
   std::vector<record::Action> rows;
   constexpr std::uint32_t data_format_of_version_5 = 6;
-  if (source.rebuild.manifest().data_format >= data_format_of_version_5)
+  if (plan == nullptr || plan->format >= 3 ||
+      source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
   else if (!log.operations.empty())
     print_notice(
@@ -254,14 +268,14 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     TRY_ASSIGN(backup::UndoneLog log,
                review_undone_log(run, source, *options, *saved, offered.entry, plan, loss));
     TRY_ASSIGN(tokens, correct_tokens(run, config, *saved, log, plan));
-    undone = undone_operations(run, source, std::move(log));
+    undone = undone_operations(run, source, plan, std::move(log));
   }
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
   // Returns the final writes to the restored records, which are made before the node starts.
   const auto final_writes = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
-    if (joins) return forget_peer_state(view);
+    if (joins) return backup::forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(config, view, plan);
     // A plan file of format 1 gets only the writes that pause the adapters and services.
     if (plan != nullptr && plan->format == 1) return actions;

@@ -24,7 +24,7 @@
 #include "runtime/http/target.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/cluster/cluster_time.hpp"
-#include "runtime/tool/planned_action.hpp"
+#include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {
 
@@ -160,10 +160,9 @@ Result<VersionByTime> version_at(Run& run, const std::string& collection, const 
   return found;
 }
 
-// Asks the node for the record's value at time `at`. Fails with `unsupported` if the node runs
-// release 0.5, which cannot read by time. Also fails with `unsupported` if the node's clock is far
-// ahead of this machine's, because the node then cannot recognize writes that are wrongly dated in
-// the future.
+// Asks the node for the record's value at time `at`. Fails with `unsupported` if the node's clock
+// is far ahead of this machine's, because the node then cannot recognize writes that are wrongly
+// dated in the future.
 Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& collection,
                                                   const std::string& key, WallTime at) {
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
@@ -178,7 +177,6 @@ Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& c
   }
   if (reply.error().code == Errc::not_found) return std::optional<json::Value>{};
   if (reply.error().code == Errc::compacted) return not_held();
-  if (rejects_parameter(reply.error(), "at")) return fail(Errc::unsupported, reply.error().message);
   return Failure{reply.error()};
 }
 
@@ -221,21 +219,20 @@ Result<OverwrittenWrites> OverwrittenWrites::find(Run& run, const std::string& c
     found.at_ = *undone - Millis{1};
   }
   warn_of_silent_peer(run, found.at_);
-  const auto read = each_item(
-      run, "/v1/conflicts?limit=1000&collection=" + http::percent_encode(collection), "conflicts",
-      "", [&](const json::Value& conflict) {
-        const WallTime written = time_of_side(conflict, "loser");
-        // A conflict matters only if its loser was written by the restore point, and its winner
-        // after it.
-        if (text_of(conflict, "collection") != collection || written > found.at_ ||
-            time_of_side(conflict, "winner") <= found.at_)
-          return true;
-        if (Loser& newest = found.newest_[text_of(conflict, "key")]; newest.written <= written)
-          newest = {text_of(conflict, "id"), written};
-        return true;
-      });
-  // Release 0.5 has no conflicts.
-  if (!read && read.error().code != Errc::not_found) return Failure{read.error()};
+  const auto take = [&](const json::Value& conflict) {
+    const WallTime written = time_of_side(conflict, "loser");
+    // A conflict matters only if its loser was written by the restore point, and its winner
+    // after it.
+    if (text_of(conflict, "collection") != collection || written > found.at_ ||
+        time_of_side(conflict, "winner") <= found.at_)
+      return true;
+    if (Loser& newest = found.newest_[text_of(conflict, "key")]; newest.written <= written)
+      newest = {text_of(conflict, "id"), written};
+    return true;
+  };
+  const std::string target =
+      "/v1/conflicts?limit=1000&collection=" + http::percent_encode(collection);
+  TRY(each_item(run, target, "conflicts", "", take));
   return found;
 }
 

@@ -64,12 +64,6 @@ Result<RestorePlan> plan_restore(const Run& run, const config::Config& config,
   RestorePlan plan;
   while (!plan.new_cluster)
     plan.new_cluster.words = {run.world.random.next(), run.world.random.next()};
-  // A backup's data format is its cluster version plus one, so the constant below stands for
-  // cluster version 4. The plan file has its own format number, and release 0.6.0 reads only format
-  // 1. A backup from before cluster version 4 is old enough for that release. It gets a plan of
-  // format 1, which stays usable after a rollback to 0.6.0.
-  constexpr std::uint32_t data_format_of_version_4 = 5;
-  if (source.rebuild.manifest().data_format < data_format_of_version_4) plan.format = 1;
   plan.nodes = peer_ids_of(config);
   plan.cluster = to_string(files.set.cluster);
   plan.set = files.set.text();

@@ -23,8 +23,3 @@ Result<void> open_backup(const Run& run, const RestoreSource& source, const std:
                          const std::function<Result<void>(store::NodeStore&)>& inspect);
 
 }  // namespace mainstay::tool
-
-// An earlier name of inspect_backup(), which remains for compatibility.
-namespace mainstay::tool {
-inline constexpr auto& look_at_backup = inspect_backup;
-}  // namespace mainstay::tool

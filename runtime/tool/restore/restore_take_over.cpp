@@ -101,9 +101,9 @@ Result<int> take_over(Run& run, const Names& wanted) {
 
 }  // namespace
 
-DefinedNames defined_on_host(const config::Config& config) {
-  DefinedNames names{definitions_in(config.adapters_directory),
-                     definitions_in(config.services_directory)};
+backup::DefinedNames defined_on_host(const config::Config& config) {
+  backup::DefinedNames names{definitions_in(config.adapters_directory),
+                             definitions_in(config.services_directory)};
   if (!config.services_directory.empty())
     names.services.merge(definitions_in(config.services_directory + "/actors"));
   return names;

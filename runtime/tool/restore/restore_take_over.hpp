@@ -9,14 +9,9 @@
 
 namespace mainstay::tool {
 
-using backup::DefinedNames;
-using backup::forget_peer_state;
-using backup::left_running;
-using backup::rest_everything;
-
 // Returns the names of the adapters and services that have a definition file in the directories of
 // `config`.
-DefinedNames defined_on_host(const config::Config& config);
+backup::DefinedNames defined_on_host(const config::Config& config);
 
 void add_take_over_command(CLI::App& restore, Run& run);
 

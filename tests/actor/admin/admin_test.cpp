@@ -26,7 +26,6 @@ class AdminTest : public fixtures::ActorTest {
     replica::View shown;
     shown.status.membership.members = members;
     shown.status.leader = NodeId{node};
-    shown.connected = linked;
     view->set(std::make_shared<const replica::View>(shown));
   }
 
@@ -56,7 +55,6 @@ class AdminTest : public fixtures::ActorTest {
       std::make_shared<replica::Published<replica::View>>();
   caf::actor actor;
   std::vector<consensus::Member> members;
-  std::map<NodeId, record::ClusterVersion> linked;
   record::ClusterVersion version = 0;
   std::vector<wire::AdminRequest> local;
   std::vector<std::pair<NodeId, wire::AdminRequest>> remote;
@@ -73,16 +71,12 @@ TEST_F(AdminTest, ALeaderAsksItsOwnReplica) {
   EXPECT_EQ(ended, std::vector<std::string>{"node 3 is not a member"});
 }
 
-TEST_F(AdminTest, TheEndOfADrainGoesOnlyToALinkedNodeThatUnderstandsIt) {
+TEST_F(AdminTest, TheEndOfADrainGoesOnlyToALinkedNode) {
   members.emplace_back().id = NodeId{3};
   lead(0);
   ask(10s, wire::AdminRequest::Kind::end_drain);
-  peer_link::PeerUp up{NodeId{3}, Incarnation{33}, BootId{1}, {}, {}};
-  send_to(actor, up);
-  ask(10s, wire::AdminRequest::Kind::end_drain);
-  EXPECT_EQ(ended, (std::vector<std::string>{"not_ready", "conflict"}));
-  up.hello.shares_status = true;
-  send_to(actor, up);
+  EXPECT_EQ(ended, std::vector<std::string>{"not_ready"});
+  send_to(actor, peer_link::PeerUp{NodeId{3}, Incarnation{33}, BootId{1}, {}, {}});
   ask(10s, wire::AdminRequest::Kind::end_drain);
   ASSERT_EQ(remote.size(), 1U);
   EXPECT_EQ(remote[0].first, NodeId{3});
@@ -168,29 +162,9 @@ TEST_F(AdminTest, ANodeIsDrainedByItselfWhoeverLeads) {
           "node 3 drains: it cannot become the leader, and it serves requests until you stop it"});
 }
 
-// A leader that runs release 0.5.0 does not understand this request, and would close the link.
-TEST_F(AdminTest, AVersionThatAMemberDoesNotKnowIsAskedForNowhere) {
-  constexpr auto set_version = wire::AdminRequest::Kind::set_version;
-  members.emplace_back().id = NodeId{2};
-  version = 2;
-  lead(2);
-  ask(10s, set_version);
-  EXPECT_EQ(ended, std::vector<std::string>{"conflict"}) << "node 2 is not linked";
-  linked[NodeId{2}] = 1;
-  lead(2);
-  ask(10s, set_version);
-  EXPECT_EQ(ended.size(), 2u);
-  EXPECT_TRUE(remote.empty());
-  linked[NodeId{2}] = 2;
-  lead(2);
-  ask(10s, set_version);
-  EXPECT_EQ(remote.size(), 1u);
-}
-
 // The cluster version may just have been raised, and this node's view may not show that yet.
 TEST_F(AdminTest, TheLeaderDecidesWhetherTheClusterAlreadyHasAVersion) {
   members.emplace_back().id = NodeId{2};
-  linked[NodeId{2}] = 2;
   version = 1;
   lead(2);
   ask(10s, wire::AdminRequest::Kind::set_version);

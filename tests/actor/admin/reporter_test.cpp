@@ -25,12 +25,11 @@ class ReporterTest : public fixtures::ActorTest {
     };
     parts.reports = reports;
     actor = spawn<Reporter>(parts);
-    link(2, true);
+    link(2);
   }
 
-  void link(std::uint64_t node, bool shares_status, BootId boot = {}) {
+  void link(std::uint64_t node, BootId boot = {}) {
     peer_link::PeerUp up{NodeId{node}, Incarnation{node}, boot, {}, {}};
-    up.hello.shares_status = shares_status;
     send_to(actor, up);
     settle();
   }
@@ -56,12 +55,10 @@ class ReporterTest : public fixtures::ActorTest {
   caf::actor actor;
 };
 
-TEST_F(ReporterTest, ReportsEverySecondButNotToAnOldRelease) {
-  link(3, false);
+TEST_F(ReporterTest, ReportsEverySecond) {
   sent.clear();
   run_for(5s, 50ms);
   EXPECT_EQ(sent[2].size(), 5U);
-  EXPECT_FALSE(sent.contains(3));
 }
 
 TEST_F(ReporterTest, ReportsAChangeOfStateAtTheNextTick) {
@@ -90,7 +87,7 @@ TEST_F(ReporterTest, IgnoresInvalidReportsAndForgetsThoseOfAnEarlierRun) {
   settle();
   EXPECT_FALSE(heard().linked);
   EXPECT_NE(heard().latest, nullptr);
-  link(2, true, BootId{9});
+  link(2, BootId{9});
   EXPECT_EQ(heard().latest, nullptr);
 }
 

@@ -5,7 +5,6 @@
 #include "runtime/backup/predecessor.hpp"
 #include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/cluster/recovery.hpp"
-#include "runtime/upgrade/plan.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
 
 namespace mainstay::services {
@@ -103,36 +102,6 @@ TEST_F(UpkeepTest, DiscardedHeartbeatsLeadToABackupBeforeTheNextWrite) {
   rest(10);
   EXPECT_NE(reported("last_gap"), "");
   EXPECT_EQ(fulls(), 2U);
-}
-
-TEST_F(UpkeepTest, NothingWaitsWhileTheNodesSwitchReleases) {
-  declare(upgrade::rows, "{}");
-  upgrade::Plan plan;
-  plan.number = 1;
-  plan.from = "0.8.0";
-  plan.to = "0.9.0";
-  plan.state = upgrade::State::moving;
-  plan.order = {1};
-  plan.watch = upgrade::watch_default;
-  put(upgrade::rows, upgrade::plan_key, to_value(plan));
-  const std::size_t before = segments();
-  rest(10);
-  EXPECT_GE(segments() - before, 10U);
-}
-
-TEST_F(UpkeepTest, NothingWaitsWhileTheMembersRunDifferentReleases) {
-  declare(upgrade::rows, "{}");
-  const auto segments_with = [this](std::uint64_t node, const char* release) {
-    put(upgrade::rows, upgrade::node_key(node),
-        to_value(upgrade::Host{.node = node, .release = release}));
-    wait(2);
-    const std::size_t before = segments();
-    rest(10);
-    return segments() - before;
-  };
-  EXPECT_EQ(segments_with(1, "0.9.0"), 0U);
-  EXPECT_EQ(segments_with(7, "0.8.0"), 0U) << "this node is no member";
-  EXPECT_GE(segments_with(2, "0.8.0"), 10U);
 }
 
 TEST_F(UpkeepTest, AServiceArchivesBeforeItListsTheLog) {

@@ -107,10 +107,11 @@ class NodeBackendTest : public ::testing::Test {
       std::make_shared<replica::Published<std::vector<kit::ChildStatus>>>();
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   const MonotonicTime deadline{Millis{100}};
-  // A record format for cluster version 2. It reports every record as impossible to represent in
-  // version 1.
-  const std::array<record::RecordForm, 1> forms{
-      {{[](record::Record&, NodeId) {}, [](record::Record&) { return true; }}}};
+  // The record forms of the cluster versions 2 to 6. The last one reports every record as
+  // impossible to represent in version 5.
+  const std::array<record::RecordForm, 5> forms{
+      record::same_form, record::same_form, record::same_form, record::same_form,
+      record::RecordForm{[](record::Record&, NodeId) {}, [](record::Record&) { return true; }}};
   int administered = 0;
   std::optional<NodeBackend> backend;
 };
@@ -428,7 +429,7 @@ TEST_F(NodeBackendTest, WhatAnEarlierVersionCannotHoldNeedsConsent) {
   const auto ask = [this](bool accept_loss) {
     api::AdminCommand command;
     command.kind = api::AdminCommand::Kind::set_version;
-    command.version = 1;
+    command.version = 5;
     command.accept_loss = accept_loss;
     std::string ended;
     backend->administer(command, deadline, [&ended](const Result<std::string>& result) {
@@ -436,9 +437,10 @@ TEST_F(NodeBackendTest, WhatAnEarlierVersionCannotHoldNeedsConsent) {
     });
     return ended;
   };
-  EXPECT_EQ(ask(false), "the cluster has version 1");
-  storage->version = 2;
-  const auto plan = backend->plan_version(1);
+  storage->version = 5;
+  EXPECT_EQ(ask(false), "the cluster has version 5");
+  storage->version = 6;
+  const auto plan = backend->plan_version(5);
   ASSERT_TRUE(plan);
   EXPECT_EQ(plan->rows, 1u) << "the declaration";
   EXPECT_EQ(plan->lossy, 1u);
@@ -446,6 +448,61 @@ TEST_F(NodeBackendTest, WhatAnEarlierVersionCannotHoldNeedsConsent) {
   EXPECT_EQ(administered, 0);
   EXPECT_EQ(ask(true), "done");
   EXPECT_EQ(administered, 1);
+}
+
+TEST_F(NodeBackendTest, ANodeBelowTheFloorAnswersOnlyStatusRequests) {
+  replica::View shown;
+  shown.member = true;
+  shown.leader_contact = clock.now;
+  shown.status.leader = NodeId{2};
+  shown.status.membership.members.emplace_back().id = NodeId{1};
+  shown.participation.caught_up = true;
+  view->set(std::make_shared<const replica::View>(shown));
+  const auto failing = [this] {
+    std::string names;
+    for (const api::Check& check : backend->readiness())
+      if (!check.ok) names += check.name;
+    return names;
+  };
+  const auto drain = [this] {
+    api::AdminCommand command;
+    command.kind = api::AdminCommand::Kind::drain;
+    backend->administer(command, deadline, [](const Result<std::string>&) {});
+    return administered;
+  };
+
+  storage->version = record::version_floor - 1;
+  EXPECT_EQ(submit(command_of(record::ActionKind::put, "orders")), "not_ready");
+  EXPECT_EQ(barrier({api::ReadLevel::local, 0}), "not_ready");
+  EXPECT_EQ(wait(0), "not_ready");
+  EXPECT_FALSE(backend->view());
+  EXPECT_FALSE(backend->look_up("orders", "key"));
+  EXPECT_TRUE(backend->look_up(record::system_collection::tokens, "key"));
+  EXPECT_EQ(drain(), 0);
+  EXPECT_FALSE(backend->standing().started);
+  EXPECT_EQ(failing(), "version");
+
+  storage->version = record::version_floor;
+  EXPECT_EQ(barrier({api::ReadLevel::local, 0}), "done");
+  EXPECT_TRUE(backend->view());
+  EXPECT_TRUE(backend->look_up("orders", "key"));
+  EXPECT_EQ(drain(), 1);
+  EXPECT_TRUE(backend->standing().started);
+  EXPECT_EQ(failing(), "");
+}
+
+TEST_F(NodeBackendTest, AVersionBelowTheFloorIsRefusedWithTheWayToGo) {
+  api::AdminCommand command;
+  command.kind = api::AdminCommand::Kind::set_version;
+  command.version = record::version_floor - 1;
+  command.accept_loss = true;
+  std::string refusal;
+  backend->administer(command, deadline, [&refusal](const Result<std::string>& result) {
+    if (!result && result.error().code == Errc::conflict) refusal = result.error().message;
+  });
+  EXPECT_THAT(refusal, ::testing::HasSubstr("downgrade to release 0.9.0 first"));
+  EXPECT_EQ(administered, 0);
+  EXPECT_FALSE(backend->plan_version(command.version));
 }
 
 TEST_F(NodeBackendTest, OnlyAVoterThatHasCaughtUpIsReady) {

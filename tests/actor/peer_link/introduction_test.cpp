@@ -20,18 +20,24 @@ wire::Frame frame_of(const Party& from) {
   return frame;
 }
 
-Refusal refusal_of(const wire::Frame& frame, wire::Hello hello = {}) {
+wire::Hello hello_of(const char* release = "0.9.0") {
+  wire::Hello hello;
+  hello.release = release;
+  return hello;
+}
+
+Refusal refusal_of(const wire::Frame& frame, const wire::Hello& hello = hello_of()) {
   const auto refused = check_hello(self, peer.node, frame, hello);
   EXPECT_TRUE(refused);
   return refused ? refused->reason : Refusal::handshake;
 }
 
 TEST(CheckHello, a_peer_of_the_same_cluster_is_taken) {
-  EXPECT_FALSE(check_hello(self, peer.node, frame_of(peer), {}));
+  EXPECT_FALSE(check_hello(self, peer.node, frame_of(peer), hello_of()));
 }
 
 TEST(CheckHello, the_sender_must_be_the_node_of_its_certificate) {
-  EXPECT_TRUE(check_hello(self, NodeId{3}, frame_of(peer), {}));
+  EXPECT_TRUE(check_hello(self, NodeId{3}, frame_of(peer), hello_of()));
   Party liar = peer;
   liar.node = NodeId{3};
   EXPECT_EQ(refusal_of(frame_of(liar)), Refusal::wrong_node);
@@ -45,7 +51,7 @@ TEST(CheckHello, it_must_be_meant_for_this_life_of_this_node) {
   frame.to_incarnation = Incarnation{21};
   EXPECT_EQ(refusal_of(frame), Refusal::wrong_node);
   frame.to_incarnation = self.incarnation;
-  EXPECT_FALSE(check_hello(self, peer.node, frame, {}));
+  EXPECT_FALSE(check_hello(self, peer.node, frame, hello_of()));
 }
 
 TEST(CheckHello, it_must_say_which_life_it_is) {
@@ -60,22 +66,33 @@ TEST(CheckHello, it_must_say_which_life_it_is) {
 TEST(CheckHello, nodes_that_are_not_formed_yet_are_taken_and_other_clusters_are_not) {
   auto frame = frame_of(peer);
   frame.cluster = ClusterId{};
-  EXPECT_FALSE(check_hello(self, peer.node, frame, {}));
+  EXPECT_FALSE(check_hello(self, peer.node, frame, hello_of()));
   frame.cluster = other;
   EXPECT_EQ(refusal_of(frame), Refusal::wrong_cluster);
   Party empty = self;
   empty.cluster = ClusterId{};
-  EXPECT_FALSE(check_hello(empty, peer.node, frame, {}));
+  EXPECT_FALSE(check_hello(empty, peer.node, frame, hello_of()));
 }
 
 TEST(CheckHello, a_protocol_version_in_common_is_needed) {
-  wire::Hello hello;
+  wire::Hello hello = hello_of();
   hello.version_min = wire::protocol_version_max + 1;
   hello.version_max = wire::protocol_version_max + 2;
   EXPECT_EQ(refusal_of(frame_of(peer), hello), Refusal::wrong_version);
   hello.version_min = wire::protocol_version_max;
   EXPECT_FALSE(check_hello(self, peer.node, frame_of(peer), hello));
   EXPECT_EQ(common_version(hello), wire::protocol_version_max);
+}
+
+TEST(CheckHello, a_release_before_0_9_0_is_refused_with_the_way_to_go) {
+  for (const char* release : {"0.5.0", "0.7.0", "0.8.0", "0.8.12"})
+    EXPECT_EQ(refusal_of(frame_of(peer), hello_of(release)), Refusal::wrong_version) << release;
+  for (const char* release : {"0.9.0", "0.9.1", "0.10.0", "1.0.0"})
+    EXPECT_FALSE(check_hello(self, peer.node, frame_of(peer), hello_of(release))) << release;
+  EXPECT_EQ(
+      check_hello(self, peer.node, frame_of(peer), hello_of("0.7.0")).value_or(Refused{}).text,
+      "the peer runs release 0.7.0, but this release works only beside 0.9.0 or later. "
+      "Upgrade the cluster to 0.9.0 first, or stop all nodes and start them with this release");
 }
 
 TEST(CheckFrame, only_the_node_that_introduced_itself_is_heard) {

@@ -92,7 +92,7 @@ class TestNode {
     config.node = node;
     config.incarnation = Incarnation{node.value * 10};
     config.boot = BootId{++lives};
-    config.release = "test " + to_string(node);
+    config.release = "0.10." + to_string(node);
     config.listen = "127.0.0.1:0";
     config.peer_address = "peer " + to_string(node);
     config.api_address = "api " + to_string(node);

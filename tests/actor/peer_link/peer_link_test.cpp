@@ -31,7 +31,8 @@ TEST(Links, two_nodes_introduce_themselves) {
   EXPECT_EQ(seen.node, NodeId{2});
   EXPECT_EQ(seen.incarnation, two.config.incarnation);
   EXPECT_EQ(seen.boot, two.config.boot);
-  EXPECT_EQ(seen.hello.release, "test 2");
+  EXPECT_EQ(seen.hello.release, "0.10.2");
+  EXPECT_TRUE(seen.hello.shares_status && seen.hello.routes_actors) << "release 0.9.0 needs both";
   EXPECT_EQ(seen.hello.peer_address, "peer 2");
   EXPECT_EQ(two.events.ups().back().incarnation, one.config.incarnation);
   const auto report = one.status().links.at(0);
@@ -49,7 +50,7 @@ TEST(Links, each_knows_the_release_and_the_clock_of_the_other) {
   ASSERT_TRUE(two.wait_until([&] { return two.status().links.at(0).clock_offset_ms != 0; }));
   const auto report = one.status().links.at(0);
   EXPECT_EQ(report.clock_offset_ms, 7'000);
-  EXPECT_EQ(report.release, "test 2");
+  EXPECT_EQ(report.release, "0.10.2");
   EXPECT_EQ(report.protocol, wire::protocol_version_max);
   EXPECT_EQ(two.status().links.at(0).clock_offset_ms, -7'000);
 }

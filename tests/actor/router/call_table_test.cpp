@@ -112,17 +112,12 @@ TEST_F(CallTableTest, CallsCannotFillALinkAndWaitInOrder) {
   EXPECT_EQ(last_id, oldest_held);
 }
 
-TEST(ActorFrames, ReachOnlyPeersThatKnowThemAndArriveWhole) {
+TEST(ActorFrames, ArriveWhole) {
   const auto check = []<class Body>(const Body& body) {
     wire::Frame frame;
     frame.from = NodeId{1};
     frame.body = body;
     EXPECT_EQ(std::get<Body>(wire::decode_frame(Bytes{encode(frame)}).value().body), body);
-    wire::Hello hello;
-    hello.shares_status = true;
-    EXPECT_FALSE(is_understood(frame.body, hello));
-    hello.routes_actors = true;
-    EXPECT_TRUE(is_understood(frame.body, hello));
   };
   check(wire::ActorCall{"order", "机", "pay", "op", "{}", true, 1, 2, 3, "caller", true});
   check(wire::ActorReply{Errc::precondition_failed, "no", true, true, 4, 5});

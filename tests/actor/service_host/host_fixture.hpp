@@ -7,6 +7,7 @@
 
 #include "actors/service_host/hosted.hpp"
 #include "actors/service_host/service_host.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -65,8 +66,7 @@ class Tally {
       const auto view = self_.view().value();
       const json::Value known =
           record::find_value(*view, "tally", "all").value_or(json::Value::object());
-      record::RowReader in{known, "a tally"};
-      const std::uint64_t sum = in.number("n") + changes.changes.size();
+      const std::uint64_t sum = json::number_at(known, "n") + changes.changes.size();
       command = record::single(record::put_action(
           "tally", "all", json::Value::object({{"n", json::Value::number(sum)}})));
     }

@@ -37,7 +37,6 @@ TEST_F(ServiceHostTest, ReportsTheAnnouncementOnlyWhenTheClusterKnowsTheService)
 }
 
 TEST_F(ServiceHostTest, AServiceIsTheAuthorOfItsWritesWhomeverItNames) {
-  backend.cluster_view.cluster_version = record::authors_version;
   start();
   pass(Millis{2'000});
   const auto posing = [](const char* key) {
@@ -81,7 +80,6 @@ TEST_F(ServiceHostTest, CreatesMissingCollectionsAndChangesOnlyItsOwn) {
 }
 
 TEST_F(ServiceHostTest, RunsAServiceOnlyInThePrimaryRegionAndFromTheStartAfterAMove) {
-  backend.cluster_view.cluster_version = record::regions_version;
   const auto apply = [this](record::Command command) {
     command.operation = backend.make_operation_id();
     const record::Outcome outcome = backend.apply(std::move(command));
@@ -323,12 +321,12 @@ TEST_F(CrashedServiceTest, DoesNotStartUntilItIsReleased) {
   EXPECT_THAT(registry.text(), HasSubstr(R"(mainstay_service_quarantined{service="tally"} 1)"));
   EXPECT_THAT(registry.text(), HasSubstr(R"(mainstay_service_down{service="tally"} 1)"));
   EXPECT_EQ(seen.made, 0);
-  // A leader that runs release 0.5 drops the quarantine when it rewrites the row.
+  // A row that release 0.5 stored has no reason, but still keeps the service from starting.
   place(placement::quarantined(placed(), ""));
   pass(Millis{500});
+  EXPECT_EQ(seen.made, 0);
+  // The crash was reported, so the quarantine ends even if `releases` stays the same.
   placement::Placement row = placed();
-  EXPECT_THAT(row.quarantine, HasSubstr("SIGSEGV"));
-  // A node that runs release 0.5 resumes the service by clearing only this flag.
   row.paused = false;
   place(row);
   pass(Millis{500});

@@ -63,7 +63,6 @@ TEST_F(SupervisionTest, ChildrenAreShownAndFencedAndEndWithTheirService) {
 }
 
 TEST_F(SupervisionTest, AWriteDependsOnTheTermOfItsRegion) {
-  backend.cluster_view.cluster_version = record::regions_version;
   record::Command pairing = record::pair_regions("north", "south");
   pairing.operation = "pair";
   run_service();

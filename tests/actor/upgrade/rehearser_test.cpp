@@ -16,8 +16,8 @@ class RehearserTest : public store::StoreTest, protected upgrade::InstalledRelea
 
   // Installs a release whose daemon is `script`, runs the rehearsal, and returns its outcome.
   Result<std::uint64_t> outcome_of(const std::string& script) {
-    install("0.5.2", script);
-    const Rehearser rehearser{*node_, storage, *installation, "0.5.2"};
+    install("0.9.2", script);
+    const Rehearser rehearser{*node_, storage, *installation, "0.9.2"};
     while (!rehearser.outcome()) std::this_thread::yield();
     EXPECT_FALSE(std::filesystem::exists(copy));
     EXPECT_TRUE(storage.holds.all().empty());
@@ -33,7 +33,7 @@ class RehearserTest : public store::StoreTest, protected upgrade::InstalledRelea
   }
   void install_agreeing_release() {
     const std::string line = store::rehearsed_line((*records().read())->state().counters());
-    install("0.5.2", "echo '" + line + "'");
+    install("0.9.2", "echo '" + line + "'");
   }
   static Result<std::uint64_t> await(const Rehearser& rehearser) {
     while (!rehearser.outcome()) std::this_thread::yield();
@@ -53,7 +53,7 @@ TEST_F(RehearserTest, TheReleaseFindsTheCopyAndSaysWhatTheNodeHas) {
 
 TEST_F(RehearserTest, AWholeLogNeedsNoMoreWrites) {
   install_agreeing_release();
-  const Rehearser rehearser{*node_, storage, *installation, "0.5.2", Millis{600'000}};
+  const Rehearser rehearser{*node_, storage, *installation, "0.9.2", Millis{600'000}};
   EXPECT_EQ(rehearser.note(), "");
   EXPECT_EQ(await(rehearser).value(), 2U);
   EXPECT_EQ(rehearser.note(), "");
@@ -61,8 +61,8 @@ TEST_F(RehearserTest, AWholeLogNeedsNoMoreWrites) {
 
 TEST_F(RehearserTest, WaitsForWritesAfterAFreshSnapshot) {
   cut_log_at_a_snapshot();
-  install("0.5.2", "exit 0");
-  const Rehearser rehearser{*node_, storage, *installation, "0.5.2", Millis{600'000}};
+  install("0.9.2", "exit 0");
+  const Rehearser rehearser{*node_, storage, *installation, "0.9.2", Millis{600'000}};
   std::this_thread::sleep_for(Millis{300});
   EXPECT_EQ(rehearser.note(),
             "the rehearsal is waiting for more writes to test the new release with");
@@ -76,7 +76,7 @@ TEST_F(RehearserTest, EnoughEntriesAfterTheSnapshotNeedNoWaitAndNoNote) {
     entries.push_back(store::check_entry(index, 1));
   run(entries);
   install_agreeing_release();
-  const Rehearser rehearser{*node_, storage, *installation, "0.5.2", Millis{600'000}};
+  const Rehearser rehearser{*node_, storage, *installation, "0.9.2", Millis{600'000}};
   EXPECT_EQ(rehearser.note(), "");
   EXPECT_EQ(await(rehearser).value(), 10'000U);
   EXPECT_EQ(rehearser.note(), "");
@@ -86,7 +86,7 @@ TEST_F(RehearserTest, SaysSoWhenItsWaitEndsWithFewEntries) {
   cut_log_at_a_snapshot();
   run({store::check_entry(3, 1)});
   install_agreeing_release();
-  const Rehearser rehearser{*node_, storage, *installation, "0.5.2", Millis{100}};
+  const Rehearser rehearser{*node_, storage, *installation, "0.9.2", Millis{100}};
   EXPECT_EQ(await(rehearser).value(), 1U);
   EXPECT_TRUE(
       rehearser.note().starts_with("the rehearsal replayed only 1 of the 10000 log entries"));
@@ -94,17 +94,17 @@ TEST_F(RehearserTest, SaysSoWhenItsWaitEndsWithFewEntries) {
 
 TEST_F(RehearserTest, SilenceDoesNotPass) {
   EXPECT_EQ(outcome_of("exit 0").error().message,
-            "release 0.5.2 failed the upgrade rehearsal: after applying log entries 1 to 2, the "
+            "release 0.9.2 failed the upgrade rehearsal: after applying log entries 1 to 2, the "
             "data that it produced differs from this node's data (the state hashes do not match)");
 }
 
 TEST_F(RehearserTest, WhatTheReleaseSaysOfItsEndIsTold) {
   EXPECT_EQ(outcome_of("echo no way back; exit 1").error().message,
-            "release 0.5.2 failed the upgrade rehearsal: no way back (exit code 1)");
+            "release 0.9.2 failed the upgrade rehearsal: no way back (exit code 1)");
   EXPECT_EQ(outcome_of("printf '\\377'; exit 1").error().message,
-            "release 0.5.2 failed the upgrade rehearsal: \uFFFD (exit code 1)");
+            "release 0.9.2 failed the upgrade rehearsal: \uFFFD (exit code 1)");
   EXPECT_EQ(outcome_of("kill -9 $$").error().message,
-            "release 0.5.2 failed the upgrade rehearsal: signal 9");
+            "release 0.9.2 failed the upgrade rehearsal: signal 9");
 }
 
 TEST_F(RehearserTest, EndsWhenTheDiskIsNearlyFull) {
@@ -116,9 +116,9 @@ TEST_F(RehearserTest, EndsWhenTheDiskIsNearlyFull) {
 
 TEST_F(RehearserTest, GivesUpAReleaseThatHangsWhenItIsDestroyed) {
   const sys::Path began = scratch.path() / "began";
-  install("0.5.2", "touch '" + began.string() + "'; exec sleep 1000");
+  install("0.9.2", "touch '" + began.string() + "'; exec sleep 1000");
   {
-    const Rehearser rehearser{*node_, storage, *installation, "0.5.2"};
+    const Rehearser rehearser{*node_, storage, *installation, "0.9.2"};
     while (!std::filesystem::exists(began) && !rehearser.outcome()) std::this_thread::yield();
     EXPECT_FALSE(rehearser.outcome());
   }

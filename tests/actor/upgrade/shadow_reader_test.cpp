@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/record/rows.hpp"
@@ -64,7 +65,7 @@ TEST_F(ShadowReaderTest, EveryKindOfReadIsAnswered) {
   ask_of_the_order();
   ASSERT_TRUE(moved.answer(plan));
   std::set<std::string> reads;
-  for (const auto& [read, parts] : upgrade::answers_of(*row("shadow/2").find("answers")))
+  for (const auto& [read, parts] : json::read<upgrade::Answers>(*row("shadow/2").find("answers")))
     reads.insert(read);
   EXPECT_EQ(reads, (std::set<std::string>{"changes", "history", "list", "operation", "record",
                                           "revision"}));

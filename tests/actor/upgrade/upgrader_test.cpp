@@ -15,12 +15,12 @@ namespace {
 
 using upgrade::State;
 
-// Node 1 runs release 0.5.1 and also has 0.5.2 installed. It is the leader of a cluster with node
+// Node 1 runs release 0.9.1 and also has 0.9.2 installed. It is the leader of a cluster with node
 // 2.
 class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledReleases {
  protected:
   UpgraderTest() {
-    for (const char* release : {"0.5.1", "0.5.2"}) install(release, "exit 0");
+    for (const char* release : {"0.9.1", "0.9.2"}) install(release, "exit 0");
     cluster::ClusterView& view = backend.cluster_view;
     view.self = view.leader = NodeId{1};
     view.role = "leader";
@@ -28,11 +28,12 @@ class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledRel
       cluster::MemberView& member = view.members.emplace_back();
       member.id = NodeId{id};
       member.active = true;
+      member.cluster_version_max = view.cluster_version;
     }
     backend.declare(upgrade::rows, upgrade::declaration);
     plan.number = 7;
-    plan.from = "0.5.1";
-    plan.to = "0.5.2";
+    plan.from = "0.9.1";
+    plan.to = "0.9.2";
     plan.order = {1, 2};
     plan.compare = false;
   }
@@ -63,7 +64,7 @@ class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledRel
 
   api::ManualClock clock;
   api::FakeBackend backend{clock};
-  metrics::NodeMetrics metrics{"0.5.1"};
+  metrics::NodeMetrics metrics{"0.9.1"};
   upgrade::Plan plan;
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   int starts = 0;
@@ -73,8 +74,8 @@ TEST_F(UpgraderTest, SaysWhatTheNodeRunsAndWhetherItCouldRunAnother) {
   begin(State::checking, 0);
   pass(Millis{300});
   const upgrade::Host host = upgrade::host_of(row(upgrade::node_key(1))).value();
-  EXPECT_EQ(host.release, "0.5.1");
-  EXPECT_EQ(host.installed, (std::vector<std::string>{"0.5.1", "0.5.2"}));
+  EXPECT_EQ(host.release, "0.9.1");
+  EXPECT_EQ(host.installed, (std::vector<std::string>{"0.9.1", "0.9.2"}));
   EXPECT_NE(host.ready_since, 0U);
   EXPECT_EQ(host.answered, 7U);
   EXPECT_EQ(host.problem, "");
@@ -137,8 +138,8 @@ TEST_F(UpgraderTest, TriesTheReleaseThatThePlanNames) {
   begin(State::moving, 1);
   pass(Millis{600});
   EXPECT_EQ(starts, 1);
-  EXPECT_EQ(installation->choice().trial, "0.5.2");
-  EXPECT_EQ(installation->choice().settled, "0.5.1");
+  EXPECT_EQ(installation->choice().trial, "0.9.2");
+  EXPECT_EQ(installation->choice().settled, "0.9.1");
   EXPECT_EQ(installation->choice().applied, 42U);
   EXPECT_EQ(upgrade::host_of(row(upgrade::node_key(1))).value().ready_since, 0U);
 }
@@ -184,22 +185,22 @@ TEST_F(UpgraderTest, GoesBackForGood) {
   begin(State::returning, 0);
   pass(Millis{600});
   EXPECT_EQ(starts, 1);
-  EXPECT_EQ(installation->choice(), upgrade::Choice{.settled = "0.5.2"});
+  EXPECT_EQ(installation->choice(), upgrade::Choice{.settled = "0.9.2"});
 }
 
 TEST_F(UpgraderTest, TheLeaderTakesTheClusterToTheVersionThatAllKnow) {
-  for (cluster::MemberView& member : backend.cluster_view.members) member.cluster_version_max = 2;
-  plan.from = "0.5.0";
-  plan.to = "0.5.1";
+  for (cluster::MemberView& member : backend.cluster_view.members) member.cluster_version_max = 6;
+  plan.from = "0.9.0";
+  plan.to = "0.9.1";
   begin(State::finalizing, 2);
   pass(Millis{600});
   EXPECT_TRUE(backend.admin.empty()) << "it may have begun to lead only now";
   pass(Millis{1'000});
   ASSERT_FALSE(backend.admin.empty());
   EXPECT_EQ(backend.admin.back().kind, api::AdminCommand::Kind::set_version);
-  EXPECT_EQ(backend.admin.back().version, 2U);
+  EXPECT_EQ(backend.admin.back().version, 6U);
   EXPECT_EQ(shown().state, State::finalizing);
-  backend.cluster_view.cluster_version = 2;
+  backend.cluster_view.cluster_version = 6;
   pass(Millis{500});
   EXPECT_EQ(shown().state, State::ended);
 }
@@ -207,7 +208,7 @@ TEST_F(UpgraderTest, TheLeaderTakesTheClusterToTheVersionThatAllKnow) {
 TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {
   plan.order = {2, 1};
   plan.since = sys::millis_of(clock.wall());
-  put(upgrade::node_key(2), to_value(upgrade::Host{.node = 2, .release = "0.5.2"}));
+  put(upgrade::node_key(2), to_value(upgrade::Host{.node = 2, .release = "0.9.2"}));
   begin(State::moving, 1);
   // The extra time allows for the node to wait for its peer links.
   pass(upgrade::trial_ready_max + Millis{10'000});
@@ -216,7 +217,7 @@ TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {
   EXPECT_EQ(shown().why, "node 2 is no longer ready");
 }
 
-// Both nodes have switched to release 0.5.1, under which a service fails.
+// Both nodes have switched to release 0.9.1, under which a service fails.
 class UpgraderLastStepTest : public UpgraderTest {
  protected:
   State state_after_leaving(const char* release) {
@@ -225,7 +226,7 @@ class UpgraderLastStepTest : public UpgraderTest {
     backend.declare(tables.nodes);
     put("1", to_value(tables, failing), tables.nodes);
     plan.from = release;
-    plan.to = "0.5.1";
+    plan.to = "0.9.1";
     plan.watch = Millis{1'000};
     plan.since = sys::millis_of(clock.wall());
     put(upgrade::node_key(2),
@@ -237,11 +238,11 @@ class UpgraderLastStepTest : public UpgraderTest {
 };
 
 TEST_F(UpgraderLastStepTest, AnUpgradeWaitsForAFailingService) {
-  EXPECT_EQ(state_after_leaving("0.5.0"), State::moving);
+  EXPECT_EQ(state_after_leaving("0.9.0"), State::moving);
 }
 
 TEST_F(UpgraderLastStepTest, ADowngradeEndsDespiteAFailingService) {
-  EXPECT_EQ(state_after_leaving("0.5.2"), State::ended);
+  EXPECT_EQ(state_after_leaving("0.9.2"), State::ended);
   EXPECT_EQ(shown().why, "");
 }
 
@@ -254,9 +255,9 @@ TEST_F(UpgraderTest, ShowsThatAnUpgradeWaitsForPeople) {
 }
 
 TEST_F(UpgraderTest, APauseKeepsTheMeasurementsThatTheReportNeeds) {
-  upgrade::Host host{.node = 1, .release = "0.5.1", .answered = plan.number};
+  upgrade::Host host{.node = 1, .release = "0.9.1", .answered = plan.number};
   for (std::uint64_t number = 1; number <= upgrade::windows_kept; ++number)
-    host.windows.push_back({number, "0.5.1", 100, 100});
+    host.windows.push_back({number, "0.9.1", 100, 100});
   put(upgrade::node_key(1), to_value(host));
   plan.order = {2, 1};
   plan.compare = plan.paused = true;
@@ -268,7 +269,7 @@ TEST_F(UpgraderTest, APauseKeepsTheMeasurementsThatTheReportNeeds) {
 }
 
 TEST_F(UpgraderTest, AVersionThatNobodyFinalizedRaisesTheAlert) {
-  for (cluster::MemberView& member : backend.cluster_view.members) member.cluster_version_max = 2;
+  for (cluster::MemberView& member : backend.cluster_view.members) member.cluster_version_max = 6;
   begin(State::ended, 0);
   pass(Millis{600});
   EXPECT_EQ(metrics.upgrade_waits.value(), 1);

@@ -16,7 +16,7 @@ class WorkloadWatchTest : public ::testing::Test {
  protected:
   WorkloadWatchTest() {
     for (const char* name : {placement::services.nodes, upgrade::rows}) backend.declare(name);
-    plan.number = 1, plan.from = "0.7.0", plan.to = "0.8.0", plan.order = {1};
+    plan.number = 1, plan.from = "0.9.0", plan.to = "0.10.0", plan.order = {1};
   }
   void apply(record::Command command) {
     command.operation = backend.make_operation_id();
@@ -67,44 +67,6 @@ TEST_F(WorkloadWatchTest, AServiceThatWorkedMustNotGetStuck) {
   upgrade_node();
   report("running", 70, "no such collection");
   EXPECT_THAT(watch.fault(plan), ::testing::HasSubstr("no such collection"));
-}
-
-TEST_F(WorkloadWatchTest, AFailureWithoutABaselinePausesTheUpgradeOnce) {
-  plan.from = "0.6.0";
-  upgrade_node();
-  const auto store_and_fail = [this] {
-    apply(record::single(record::put_action(upgrade::rows, upgrade::plan_key, to_value(plan))));
-    report("failed", 20);
-    plan = upgrade::plan_of(
-               record::find_value(*backend.state, upgrade::rows, upgrade::plan_key).value())
-               .value();
-  };
-  store_and_fail();
-  EXPECT_TRUE(plan.paused);
-  EXPECT_THAT(plan.why, ::testing::HasSubstr("service 'audit'"));
-  report("failed", 1);
-  plan = steer(plan, upgrade::Ask::resume, "admin", 0).value();
-  store_and_fail();
-  EXPECT_FALSE(plan.paused);
-  EXPECT_TRUE(watch.is_settled(plan));
-}
-
-TEST_F(WorkloadWatchTest, OnlyItsOwnPauseExcusesAFailure) {
-  plan.from = "0.6.0";
-  upgrade_node();
-  const auto is_paused_after_failing = [this] {
-    apply(record::single(record::put_action(upgrade::rows, upgrade::plan_key, to_value(plan))));
-    report("failed", 20);
-    const auto stored = record::find_value(*backend.state, upgrade::rows, upgrade::plan_key);
-    return upgrade::plan_of(stored.value()).value().paused;
-  };
-  plan.paused = true, plan.why = "service 'audit' is named by another pause";
-  EXPECT_TRUE(is_paused_after_failing());
-  plan.paused = false, plan.why = "";
-  EXPECT_TRUE(is_paused_after_failing());
-  watch = {};  // The operator resumes before any node has read the paused plan.
-  EXPECT_FALSE(is_paused_after_failing());
-  EXPECT_TRUE(watch.is_settled(plan));
 }
 
 TEST_F(WorkloadWatchTest, AnAdapterThatStallsAfterItHasWorkedOnlyHoldsTheUpgrade) {

@@ -112,7 +112,7 @@ void History::read_commits(std::size_t side) {
 }
 
 void History::see_number(Key& key, const record::Record& record) const {
-  if (stage_.has_old_versions || stage_.has_short_window || key.collection.starts_with('_') ||
+  if (stage_.has_short_window || key.collection.starts_with('_') ||
       key.collection.starts_with("hub-"))
     return;
   require(key.values.try_emplace(record.version, record.value).first->second == record.value,
@@ -139,8 +139,8 @@ void History::see_merge(std::size_t side, Key& key, const record::Record& record
   Version* const version = key.find(record.stamp, record.origin_region);
   require(version != nullptr && version->value == record.value, "versions arrive unchanged",
           "{}/{} in {}", key.collection, key.key, name);
-  require(version->author == record.author || (stage_.has_old_versions && record.author.empty()),
-          "versions keep their authors", "{}/{} in {}", key.collection, key.key, name);
+  require(version->author == record.author, "versions keep their authors", "{}/{} in {}",
+          key.collection, key.key, name);
   require(!version->was_held[side], "a commit is merged once", "{}/{} in {}", key.collection,
           key.key, name);
   require(key.held[side] == nullptr || key.held[side]->is_less_than(*version),

@@ -257,7 +257,7 @@ class World {
     if (stage_.chance(1)) link.restart();
     if (stage_.has_old_versions && stage_.chance(10))
       site.set_version(static_cast<record::ClusterVersion>(
-          stage_.random.between(record::regions_version, record::newest_version())));
+          stage_.random.between(record::version_floor, record::newest_version())));
     if (stage_.chance(link.is_peer_cut ? 10 : 2)) {
       link.is_peer_cut = !link.is_peer_cut;
       stage_.note(site.name(), "can fetch pages: {}", !link.is_peer_cut);

@@ -48,7 +48,6 @@ void Site::start() {
   down_since_.reset();
   declarations_ = {};
   clock_.emplace(only_node);
-  clock_->set_leading(true);
   ++term_;
   timed_at_ = 0;
 }
@@ -69,7 +68,6 @@ replica::EntryTime Site::entry_time() {
   if (timed_at_ == now_millis()) return time_;
   timed_at_ = now_millis();
   replica::StoredTime stored = replica::stored_time_of(state_);
-  stored.survives_jumps = true;
   clock_->update({only_node}, stored, wall(), monotonic());
   return time_ = clock_->entry_time(term_, monotonic());
 }

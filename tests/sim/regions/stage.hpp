@@ -44,7 +44,7 @@ struct Stage {
   bool has_two_primaries = false;  // A careless operator may create two primaries.
   bool has_freezes = false;        // A response can be delayed for longer than the lease.
   bool has_clock_steps = false;
-  bool has_old_versions = false;  // Each region switches between the cluster versions.
+  bool has_old_versions = false;  // Each region switches between the served versions.
   bool has_short_window = false;  // Retention is so short that tombstones expire.
   Tally tally;
 };

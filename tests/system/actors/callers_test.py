@@ -17,21 +17,21 @@ OPTIONS = argparse.Namespace(build="build/check")
 ADMIN = "bootstrap-token"
 
 
-class ClerkCase(unittest.TestCase):
-    def prepare(self, build, nodes=1, settings=""):
+class CallersTest(unittest.TestCase):
+    def prepare(self, build, nodes=1):
         place = pathlib.Path(self.enterContext(scratch.directory("callers"))).resolve()
         folder = place / "services/actors"
         folder.mkdir(parents=True)
         for source in ("tests/system/actors/clerk_actor.py", "clients/actor/python/mainstay_actor.py"):
             shutil.copy(source, folder)
-        (folder / "clerk.toml").write_text(f'shards = 1\n[settings]\nprogram = ["{sys.executable}", "clerk_actor.py"]\n{settings}\n')
+        (folder / "clerk.toml").write_text(f'shards = 1\n[settings]\nprogram = ["{sys.executable}", "clerk_actor.py"]\n')
         self.cluster = Cluster(place / "cluster", nodes, build, {"services.directory": str(folder.parent)}, token=ADMIN)
         self.addCleanup(self.cluster.stop)
         self.tool = self.cluster.run_tool
 
-    def start(self, version=5):
+    def start(self):
         self.cluster.start()
-        wait_until(lambda: self.cluster.view(1)["cluster_version"] >= version and self.call("first/note").status == 200, 60, "a reply")
+        wait_until(lambda: self.call("first/note").status == 200, 60, "a reply")
 
     def http(self, request, body=None, token=ADMIN, node=1, **headers):
         fields = {"Authorization": f"Bearer {token}", **{name.replace("_", "-"): text for name, text in headers.items()}}
@@ -47,8 +47,6 @@ class ClerkCase(unittest.TestCase):
     def fence(self, key, token=ADMIN):
         return self.http(f"POST /v1/operations/{key}/fence", token=token).json()["state"]
 
-
-class CallersTest(ClerkCase):
     def test_a_grant_permits_only_its_calls_with_their_results_and_fences(self):
         self.prepare(OPTIONS.build)
         self.start()

@@ -1,4 +1,4 @@
-"""The actor of the tests of callers, answers and downgrades."""
+"""The actor of the tests of callers."""
 from mainstay_actor import Kind, serve
 
 clerk = Kind("clerk")

@@ -11,6 +11,8 @@ import time
 import unittest
 from contextlib import closing
 
+from tests.compat.releases import FLOOR, PREVIOUS, build_of
+from tests.compat.stored_versions import change_version
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups, time_of
 from tests.system.lab.cases import run_tests
@@ -41,10 +43,8 @@ class ClocksTest(unittest.TestCase):
 
     def start(self, version=THIS_VERSION):
         self.cluster.start()
-        wait_until(lambda: all(self.cluster.view(node)["cluster_version"] == THIS_VERSION for node in self.cluster.ids), PATIENCE,
+        wait_until(lambda: all(self.cluster.view(node)["cluster_version"] == version for node in self.cluster.ids), PATIENCE,
                    "the newest cluster version")
-        if version != THIS_VERSION:
-            self.assertEqual(200, self.ask("POST", "/v1/cluster/version", {"to": version}).status)
         self.cluster.declare("orders")
 
     def set_clocks(self, seconds, *nodes):
@@ -154,15 +154,6 @@ class ClocksTest(unittest.TestCase):
         wait_until(lambda: not self.time_findings(), PATIENCE, "no finding")
         self.check_nothing_expired("released")
 
-    def test_before_version_3_a_start_with_clocks_far_ahead_expires_nothing(self):
-        self.make(1)
-        self.start(version=2)
-        self.write("old")
-        self.restart(300 * DAY)
-        self.assertEqual(0, self.write("new"))
-        self.check_nothing_expired("old")
-        self.assertIn("time-differs", self.time_findings())
-
     def test_a_backup_is_not_restored_to_a_time_at_which_the_clocks_were_wrong(self):
         self.make(1)
         backups = Backups(self.place / "backups", self.cluster)
@@ -180,20 +171,22 @@ class ClocksTest(unittest.TestCase):
             self.restored_value(backups, "refused", during)
 
     def test_a_reset_recovers_a_stored_time_that_is_far_ahead(self):
-        """Before cluster version 3, a cluster that is founded with a wrong clock has what release 0.5 left."""
+        """The previous release writes the data, at a cluster version that still trusts a wrong clock."""
         self.make(1)
         backups = Backups(self.place / "backups", self.cluster)
         self.set_clocks(300 * DAY)
-        self.start(version=2)
+        current, self.cluster.daemon = self.cluster.daemon, build_of(PREVIOUS) / "bin/mainstayd"
+        self.start(FLOOR)
+        change_version(self.cluster, 2)
         self.write("misdated")
         backups.wait_restorable(time.time() + 299 * DAY)
+        self.cluster.daemon = current
         self.restart(0)
         during = self.moment()
         self.assertEqual(300, self.write("still misdated"))
         self.assertEqual({"stored-time-ahead"}, self.time_findings())
         self.check_refused(during)
-        self.assertIn("--raise-version", self.cluster.run_tool("time", "reset", check=False).stderr)
-        self.assertIn("back by 300 days", self.cluster.run_tool("time", "reset", "--raise-version"))
+        self.assertIn("back by 300 days", self.cluster.run_tool("time", "reset"))
         self.assertEqual(0, self.write("good"))
         written = time.time()
         wait_until(lambda: written <= backups.restorable_until() < written + DAY, PATIENCE, "an archive with the true time")

@@ -6,7 +6,6 @@ import os
 import pathlib
 import platform
 import re
-import signal
 import socket
 import struct
 import subprocess
@@ -66,11 +65,10 @@ class StartTest(unittest.TestCase):
         self.addCleanup(node.kill)
         return node
 
-    def install_earlier_release(self, before=""):
-        """Like release 0.5.1, this one sends no notification."""
-        program = self.place / "releases/0.5.1/mainstayd"
+    def install_release(self, before=""):
+        program = self.place / "releases/9.0.0/mainstayd"
         program.parent.mkdir(parents=True)
-        program.write_text(f'#!/bin/bash\n{before}\nexec env -u NOTIFY_SOCKET {self.programs}/mainstayd "$@"\n')
+        program.write_text(f'#!/bin/bash\n{before}\nexec {self.programs}/mainstayd "$@"\n')
         program.chmod(0o755)
 
     def expect_notification(self):
@@ -90,22 +88,13 @@ class StartTest(unittest.TestCase):
         self.start("mainstayd")
         self.expect_notification()
 
-    def test_the_launcher_notifies_for_an_earlier_release_which_survives_an_early_reload(self):
-        self.install_earlier_release(f"touch {self.place}/waiting; read -r")
-        node = self.start("mainstay-starter", stdin=subprocess.PIPE)
-        wait_until((self.place / "waiting").exists, SECONDS, "the earlier release")
-        node.send_signal(signal.SIGHUP)
-        node.stdin.close()
-        self.expect_notification()
-        self.assertIsNone(node.poll())
-
     def test_a_failed_start_is_not_reported(self):
-        self.install_earlier_release()
+        self.install_release()
         self.enterContext(socket.create_server(("127.0.0.1", self.api)))
         self.systemd.setblocking(False)
         for program in ("mainstayd", "mainstay-starter"):
             node = self.start(program, stderr=subprocess.PIPE)
-            self.assertIn(b"cannot listen", node.communicate(timeout=SECONDS)[1])  # ends when the launcher's helper has exited, too
+            self.assertIn(b"cannot listen", node.communicate(timeout=SECONDS)[1])
             self.assertRaises(BlockingIOError, self.systemd.recv, 100)
 
     def test_the_image_accepts_ipv4_and_ipv6(self):
@@ -118,7 +107,7 @@ class StartTest(unittest.TestCase):
 
     def test_the_image_runs_on_a_host_without_ipv6(self):
         self.listen_as_in_the_image()
-        self.install_earlier_release('[[ $MAINSTAY_API_LISTEN$MAINSTAY_PEER_LISTEN != *::* ]] || exit 1')
+        self.install_release('[[ $MAINSTAY_API_LISTEN$MAINSTAY_PEER_LISTEN != *::* ]] || exit 1')
         for program in ("mainstayd", "mainstay-starter"):
             node = self.start(program, preexec_fn=deny_ipv6)
             self.expect_notification()

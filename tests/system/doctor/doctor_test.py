@@ -360,13 +360,13 @@ class SurroundingsTest(DoctorCase):
         self.assert_healthy()
         follower = next(node for node in self.cluster.ids if node != self.cluster.leader())
         self.cluster.terminate(follower)
-        self.cluster.node_environment[follower] = {"LAB_CLOCK_AHEAD_MS": "3000", "LAB_RELEASE": "0.4.9"}
+        self.cluster.node_environment[follower] = {"LAB_CLOCK_AHEAD_MS": "3000", "LAB_RELEASE": "0.9.9"}
         self.cluster.start_node(follower)
         self.cluster.wait_ready()
         wait_until(lambda: {"clock-skew", "version-mix"} == set(self.conditions()), 30, "clock and release")
         found = self.expect(["clock-skew", "version-mix"])
         self.assertRegex(found["clock-skew"], r"the node's clock is (29|30)\d\d ms (ahead of|behind) the clock of node \d")
-        self.assertIn(f"release 0.4.9 runs on node {follower}", found["version-mix"])
+        self.assertIn(f"release 0.9.9 runs on node {follower}", found["version-mix"])
 
 
 if __name__ == "__main__":

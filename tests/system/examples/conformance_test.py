@@ -1,7 +1,7 @@
 """Takes every example through the lives of an order, a purchase and a shipment, and checks everything that it sends.
 
-The ERPs' definitions read from the mocks in vendors.py. The examples of release 0.7.0 run too, because users keep their copies. They must
-send every document that was right, and report the others."""
+The ERPs' definitions read from the mocks in vendors.py. Careless definitions run too, which ignore units, cancellations and partners.
+With them, the hub must send every document that is right, and report the others."""
 import argparse
 import collections
 import dataclasses
@@ -50,7 +50,7 @@ WITH_BOXES = {"sap-confirmation", "partner-shipment", "partner-notice", "partner
 FOR_CUSTOMERS = {name for name, adapter in SHIPMENT_MAPPINGS.items() if adapter in CUSTOMERS}
 SHOP = {"shop-shipment"}  # Only this one has revisions.
 # Each step has a shipment, its status, its lots, and the pieces that a receiver must then be told. Two sets follow, for today's examples
-# and for the old ones. They name the mappings that must report the shipment instead.
+# and for the careless ones. They name the mappings that must report the shipment instead.
 SHIPMENT_LIFE = [
     ("picking", "S1", "picked", ["5 C62"], None, set(), set()),
     ("departure from two lots", "S1", "shipped", ["2 C62", "3 EA"], 5, set(), set()),
@@ -145,9 +145,9 @@ class OrderTest(ExamplePlant):
                     expected[number, number].append(fields["shipped"])
             self.change(step, fields)
             # The EDI warehouse gets S/4HANA's delivery as an X12 940, in which F cancels and N is an original.
-            # Only the old example cancels a delivery that it has never sent.
-            is_release = "block" in fields and (self.release or self.state.step > 1)
-            if is_release and not self.release:
+            # Only the careless example cancels a delivery that it has never sent.
+            is_release = "block" in fields and (self.is_careless or self.state.step > 1)
+            if is_release and not self.is_careless:
                 expected["wms", "4711"].append("cancelled" if fields["block"] else "requested")
             for receiver, numbers, message in [*((name, ORDERS, to_wms) for name in WAREHOUSES), ("mes", JOBS, to_mes),
                                                ("warehouse", ["4711"], "NFF"[fields["block"]] if is_release else None)]:
@@ -201,7 +201,7 @@ class PartnerTest(ExamplePlant):
                          "lines": [{"line": "1", "item": "VALVE", "quantity": quantity, "unit": "C62"}]})
             self.expected["wms-expected", f"erp/{party}"] = 3
             self.expected |= {(f"{name}-order", f"erp/{party}"): codes
-                              for name, (own, codes) in SUPPLIERS.items() if own == party or self.release}
+                              for name, (own, codes) in SUPPLIERS.items() if own == party or self.is_careless}
         self.expect("purchases", self.expected, self.sent)
 
     def ship(self, step, record, pieces, receivers=EVERY, reporters=()):
@@ -228,20 +228,21 @@ class PartnerTest(ExamplePlant):
         self.start(OPTIONS.build, self.definitions())
         order, foreign = self.take_orders()
         self.purchase()
-        self.ship("another customer", shipment("S0", foreign, "shipped", ["1 C62"]), 1, EVERY if self.release else EVERY - FOR_CUSTOMERS)
-        for step, number, status, lots, pieces, new, old in SHIPMENT_LIFE:
-            reporters = old if self.release else new
+        receivers = EVERY if self.is_careless else EVERY - FOR_CUSTOMERS
+        self.ship("another customer", shipment("S0", foreign, "shipped", ["1 C62"]), 1, receivers)
+        for step, number, status, lots, pieces, careful, careless in SHIPMENT_LIFE:
+            reporters = careless if self.is_careless else careful
             self.ship(step, shipment(number, order, status, lots), pieces, EVERY - reporters, reporters)
-        if self.release:
+        if self.is_careless:
             self.switch_examples(order)
 
 
-class ReleasedOrderTest(OrderTest):
-    release = "0.7.0"
+class CarelessOrderTest(OrderTest):
+    is_careless = True
 
 
-class ReleasedPartnerTest(PartnerTest):
-    release = "0.7.0"
+class CarelessPartnerTest(PartnerTest):
+    is_careless = True
 
 
 class MappingTest(unittest.TestCase):

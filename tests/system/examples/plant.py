@@ -1,4 +1,4 @@
-"""One node that runs example definitions with all their exports, from this tree or as a release has shipped them.
+"""One node that runs example definitions with all their exports, from this tree or from careless_examples.tar.xz.
 
 File and EDI examples keep their transports. The others send to one mock over HTTP, so that no server is needed."""
 import collections
@@ -9,7 +9,6 @@ import tomllib
 import unittest
 
 from tests.compat.declarations import upgraded
-from tests.compat.releases import RELEASED
 from tests.system.examples import vendors
 from tests.system.examples.erp_mocks_test import serve
 from tests.system.examples.examples_test import definitions, mappings
@@ -19,22 +18,21 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import wait_until
 
 
-def example_files(release=None):
-    if not release:
+def example_files(is_careless=False):
+    if not is_careless:
         return {path.name: path.read_text(encoding="utf-8") for path in [*definitions(), *mappings()]}
-    with tarfile.open(RELEASED / release / "source.tar.xz") as archive:
-        files = {one.name.rsplit("/", 1)[1]: archive.extractfile(one).read().decode() for one in archive
-                 if re.search(r"config/examples/adapters/[^/]+/[^/]+\.(json|toml)$", one.name)}
+    with tarfile.open(pathlib.Path(__file__).with_name("careless_examples.tar.xz")) as archive:
+        files = {one.name.rsplit("/", 1)[1]: archive.extractfile(one).read().decode() for one in archive}
     return {name: upgraded(text, files.__getitem__) if name.endswith(".toml") else text for name, text in files.items()}
 
 
 class ExamplePlant(unittest.TestCase):
     maxDiff = None
-    release = None
+    is_careless = False
 
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(scratch.directory("conformance"))).resolve()
-        self.state, self.files = vendors.State(block=1, delivers_late=bool(self.release)), example_files(self.release)
+        self.state, self.files = vendors.State(block=1, delivers_late=self.is_careless), example_files(self.is_careless)
         server = serve({"/": self.respond})
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)

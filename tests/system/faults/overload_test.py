@@ -11,7 +11,7 @@ import subprocess
 import sys
 import unittest
 
-from tests.compat.releases import unpack_source
+from tests.compat.releases import PREVIOUS, unpack_source
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
@@ -61,7 +61,7 @@ class OverloadTest(unittest.TestCase):
         return self.client.request("GET", f"/v1/collections/{collection}").json()["records"]
 
     def test_the_excess_is_rejected_and_other_clients_lose_nothing(self):
-        unpack_source("0.6.0", self.place / "released")
+        unpack_source(PREVIOUS, self.place / "released")
         self.cluster.declare("flood")
         with Flood(self.cluster, "flood", rate=2000, chained=True, deadline=60) as flood, concurrent.futures.ThreadPoolExecutor() as pool:
             wait_until(lambda: flood.tally.rejected > 1000, 60, "the node rejects batches")

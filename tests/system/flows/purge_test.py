@@ -7,7 +7,6 @@ import resource
 import shutil
 import signal
 import subprocess
-import time
 import unittest
 
 from clients.demo.plant.files import write_whole
@@ -139,30 +138,6 @@ class ManualTest(unittest.TestCase):
         self.assertTrue(site.ask("/v1/adapters/crm/operations")["paused"])
         site.tool(*purge)
         self.assertIn("ticket 7", site.tool("history", "hub-purged", "customers/C-17", "--authors"))
-
-    def test_nothing_shrinks_below_cluster_version_4(self):
-        world, site = self.start("one-node")
-        self.define_crm()
-
-        def change_version(to):
-            world.request("POST", "/v1/cluster/version", {"to": to})
-            world.wait(lambda: site.ask("/v1/cluster")["cluster_version_stored"] == to, "the version changes")
-
-        def send(count):
-            site.tool("put", "customers", f"C-{count}", '{"phone":"1"}')
-            world.wait(lambda: [row["state"] for row in site.effects("crm").values()] == count * ["acknowledged"], "it is delivered")
-
-        def has_document():
-            return any("document" in row for key, row in site.effects("crm").items() if "C-2" in key)
-        send(1)
-        site.tool("flow", "shrink", "crm", "--after", "1s")
-        change_version(3)
-        send(2)
-        time.sleep(7)  # The operation reaches its age, and the adapter's next check falls due.
-        send(3)
-        self.assertTrue(has_document())
-        change_version(4)
-        world.wait(lambda: not has_document(), "shrinking continues")
 
     def test_erase_searches_authors_and_notes(self):
         world, site = self.start("one-node")

@@ -1,4 +1,4 @@
-"""Checks the installed package, and builds outside projects with it: today's examples, and code written against each release.
+"""Checks the installed package, and builds outside projects with it: today's examples, and code written against the previous release.
 
     python3 -m tests.system.install.install_test --build DIR
 """
@@ -10,13 +10,14 @@ import unittest
 
 from tests.compat.declarations import upgrade_directory
 from tests.compat.headers import listed_headers
-from tests.compat.releases import RELEASES, unpack_source
+from tests.compat.releases import PREVIOUS, unpack_source
 from tests.system.install.package import Package, run
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 
 OPTIONS = argparse.Namespace(build="build/check")
 HERE = pathlib.Path("tests/system/install")
+HEADERS_MAX = 45
 GCC = "-DCMAKE_CXX_COMPILER=g++"
 FILES = ("bin/mainstayd", "bin/mainstay", "bin/mainstay-crash-kit", "share/mainstay/mainstayd.example.toml",
          "share/mainstay/examples/adapters/tryton/erp.toml", "share/mainstay/examples/adapters/tryton/erp_moved.json",
@@ -43,9 +44,9 @@ class InstallTest(unittest.TestCase):
         self.addCleanup(scratch.remove, place)
         return pathlib.Path(place).resolve()
 
-    def released(self, release):
+    def released(self):
         place = self.directory()
-        unpack_source(release, place)
+        unpack_source(PREVIOUS, place)
         return place
 
     def check_crash_kit(self, consumer, library):
@@ -73,6 +74,7 @@ class InstallTest(unittest.TestCase):
         # Only a system with an old Cap'n Proto gets the header that repairs it.
         repairs = [f"kj/{path.name}" for path in pathlib.Path(OPTIONS.build).glob("kj/*")]
         self.assertEqual(sorted([*listed_headers(), *repairs]), sorted(files_in(self.prefix / "include/mainstay")))
+        self.assertLessEqual(len(listed_headers()) + len(repairs), HEADERS_MAX)
         self.assertRegex(run(self.prefix / "bin/mainstayd", "--version"), r"^\d+\.\d+\.\d+$")
         build = f"{pathlib.Path(OPTIONS.build).resolve()}/"
         scripts = list(self.prefix.rglob("*.cmake"))
@@ -108,28 +110,24 @@ class InstallTest(unittest.TestCase):
 
     def test_released_adapters(self):
         """An adapter works as the release compiled it, and also when it is compiled again."""
-        tested = [sources_in(HERE / "consumer")]  # by test_examples
-        for release in RELEASES:
-            with self.subTest(release=release):
-                tree = self.released(release)
-                consumer = tree / HERE / "consumer"
-                upgrade_directory(consumer)
-                self.check_crash_kit(consumer, tree / "built/libline_printer.so")
-                if sources_in(consumer) not in tested:
-                    self.check_consumer(consumer)
-                    tested.append(sources_in(consumer))
+        tree = self.released()
+        consumer = tree / HERE / "consumer"
+        upgrade_directory(consumer)
+        self.check_crash_kit(consumer, tree / "built/libline_printer.so")
+        if sources_in(consumer) != sources_in(HERE / "consumer"):  # Otherwise, test_examples compiles the same code.
+            self.check_consumer(consumer)
 
     def test_released_guides(self):
-        """The adapter and the service from the guides of 0.5.1, the first release whose guides show whole projects."""
-        tree = self.released("0.5.1")
+        """The adapter and the service from the guides of the previous release."""
+        tree = self.released()
         self.check_adapter_page(tree / HERE / "page_example.py", tree / "docs/writing-an-adapter.md")
 
-        page = (tree / "docs/writing-an-actor.md").read_text(encoding="utf-8")
+        page = (tree / "docs/services.md").read_text(encoding="utf-8").partition("## Write your first service")[2].partition("\n## ")[0]
         shown = dict(re.findall(r"^```(cmake|cpp|toml)\n(.*?)^```", page, re.DOTALL | re.MULTILINE))
         place = self.directory()
         (place / "CMakeLists.txt").write_text(shown["cmake"], encoding="utf-8")
         (place / "reorder.cpp").write_text(shown["cpp"], encoding="utf-8")
-        definition = shown["toml"].replace("/usr/lib/mainstay", str(self.package.build(place)))
+        definition = shown["toml"].replace("../build", str(self.package.build(place)))
         (place / "services").mkdir()
         (place / "services/reorder.toml").write_text(definition, encoding="utf-8")
         (place / "node.toml").write_text(f'[node]\nid = 1\n[data]\ndirectory = "{place}/data"\n'

@@ -28,7 +28,6 @@ from tests.system.s3 import stand_in
 
 OPTIONS = argparse.Namespace(build="build")
 PREVIOUS = "0.9.0"
-OLD_CHART = "0.7.0"  # The last release whose pods wait for each other when all of them stop.
 HOST, PORT = "mainstay.plant.svc", 7400
 SERVICE = f"https://{HOST}:{PORT}"
 DNS_SECONDS = 30  # Most clusters cache names for this long.
@@ -90,8 +89,7 @@ class PodsTest(unittest.TestCase):
         self.live(Helm())
 
     def test_a_needed_pod_waits_for_the_quorum(self):
-        helm = Helm()
-        self.install(helm, TOP, self.release)
+        self.install(Helm(), TOP, self.release)
         with self.step("restart while a pod is missing"), self.load.running():
             with missing("mainstay-1"):
                 self.assertRaisesRegex(AssertionError, "disruption budget", evict, "mainstay-2")
@@ -101,15 +99,11 @@ class PodsTest(unittest.TestCase):
                 self.check_last_pod_waits(before)
                 with self.without_dns():
                     self.check_last_pod_waits(before, LATE_SECONDS)
-                # The old chart lacks the services that the running hook looks up.
-                helm.use(self.previous.with_name(OLD_CHART), self.release)
-                shell(shown("Install with Helm", "helm upgrade").splitlines()[0])
-                self.check_last_pod_waits(before, LATE_SECONDS)
             shell(wait)
             self.wait_until_ready()
             self.assertFalse(set(before.values()) & set(daemons().values()))
-        with self.step("stop the pods of the old chart"), self.load.running(outage=True):
-            with missing("mainstay-1"):
+        with self.step("stop the pods while DNS is down"), self.load.running(outage=True):
+            with missing("mainstay-1"), self.without_dns():
                 before = daemons()
                 shell(shown("Stop the cluster", "--replicas 0").splitlines()[0])
                 self.check_last_pod_waits(before)

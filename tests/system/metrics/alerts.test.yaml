@@ -361,33 +361,3 @@ tests:
                 The adapter erp in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
                 `mainstay flow dead-letters erp` to list them.
               runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
-  - interval: 1m
-    input_series:
-      - {series: 'mainstay_adapter_messages_total{job="mainstay",instance="10.0.0.1:7400",adapter="erp",result="parked"}', values: 0 1x9}
-      - {series: 'mainstay_adapter_messages_total{job="mainstay-well",instance="10.1.0.1:7400",adapter="erp",result="parked"}', values: 1x10}
-      - {series: 'mainstay_adapter_effects_total{job="mainstay",instance="10.0.0.1:7400",adapter="mes",result="parked"}', values: 0 1x9}
-      - {series: 'mainstay_adapter_effects_total{job="mainstay-well",instance="10.1.0.1:7400",adapter="mes",result="parked"}', values: 1x10}
-      - {series: 'mainstay_adapter_changes_parked_total{job="mainstay",instance="10.0.0.1:7400",adapter="wms"}', values: 0 1x9}
-      - {series: 'mainstay_adapter_changes_parked_total{job="mainstay-well",instance="10.1.0.1:7400",adapter="wms"}', values: 1x10}
-    alert_rule_test:
-      - alertname: MainstayDeadLetters
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: mainstay, adapter: erp}
-            exp_annotations:
-              summary: >-
-                The adapter erp in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
-                `mainstay flow dead-letters erp` to list them.
-              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
-          - exp_labels: {severity: warning, job: mainstay, adapter: mes}
-            exp_annotations:
-              summary: >-
-                The adapter mes in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
-                `mainstay flow dead-letters mes` to list them.
-              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
-          - exp_labels: {severity: warning, job: mainstay, adapter: wms}
-            exp_annotations:
-              summary: >-
-                The adapter wms in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
-                `mainstay flow dead-letters wms` to list them.
-              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data

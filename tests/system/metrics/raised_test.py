@@ -221,7 +221,7 @@ class RaisedTest(unittest.TestCase):
     def test_upgrades(self) -> None:
         node = self.follower()
         with self.raises("MainstayReleasesMixed"):
-            self.cluster.node_environment[node] = {"LAB_RELEASE": "0.5.9"}
+            self.cluster.node_environment[node] = {"LAB_RELEASE": "0.9.9"}
             self.restart(node)
         del self.cluster.node_environment[node]
         self.restart(node)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # fresh_debian.sh PACKAGES NEXT-DAEMON [ADAPTER-LIBRARY]: the life of the packages in this folder, in a Debian that holds nothing else and
 # is gone afterwards. They are upgraded to packages with that daemon. DEBIAN_SUITE names a different Debian release. All arguments must
-# have been built on that release. The default adapter library is that of release 0.5.0, from Debian 12.
+# have been built on that release. The default adapter library is that of release 0.9.0, from Debian 12.
 set -euo pipefail
 packages=$(readlink -f "$1")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
@@ -13,7 +13,7 @@ pack_toolchain >"$toolchain"
 if [ $# -ge 3 ]; then
   cp "$3" "$adapter"
 else
-  tar -xJOf "$top/tests/compat/released/0.5.0/source.tar.xz" ./built/libline_printer.so >"$adapter"
+  tar -xJOf "$top/tests/compat/released/0.9.0/source.tar.xz" ./built/libline_printer.so >"$adapter"
 fi
 fresh_debian /dev/null --variant=minbase --format=null \
   --customize-hook='mkdir -p "$1/mainstay/tests/system"' \

@@ -4,13 +4,11 @@
 """
 import json
 import pathlib
-import shutil
 import time
 import unittest
 from urllib.parse import quote
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import build_of
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
 from tests.system.lab.cases import run_tests
@@ -29,37 +27,28 @@ ADMIN = Author("token", "bootstrap")
 NOTE = '盘点 "A+4" 5% \U00020bb7'
 
 
-class AuthorsCase(unittest.TestCase):
-    def make_cluster(self, nodes):
+class AuthorsTest(unittest.TestCase):
+    def setUp(self):
         self.place = pathlib.Path(self.enterContext(scratch.directory("authors")))
-        self.cluster = Cluster(self.place / "cluster", nodes, build=OPTIONS.build, token=TOKEN)
+        self.cluster = Cluster(self.place / "cluster", 1, build=OPTIONS.build, token=TOKEN)
         self.addCleanup(self.cluster.stop)
 
     def start(self):
         self.cluster.start()
-        self.wait_for_version(THIS_VERSION)
+        wait_until(lambda: self.cluster.view(1)["cluster_version_stored"] == THIS_VERSION, PATIENCE, "the newest cluster version")
         self.admin = self.client()
         self.cluster.declare("parts")
 
-    def wait_for_version(self, version):
-        wait_until(lambda: all((self.cluster.view(node) or {}).get("cluster_version_stored") == version for node in self.cluster.ids),
-                   PATIENCE, f"cluster version {version}")
-
-    def client(self, token=TOKEN, endpoint=None):
-        return self.enterContext(Client(endpoint or self.cluster.endpoints, token=token, discover=False, timeout=PATIENCE))
+    def client(self, token=TOKEN):
+        return self.enterContext(Client(self.cluster.endpoints, token=token, discover=False, timeout=PATIENCE))
 
     def call(self, method, path, body=None, headers=None):
         return self.cluster.client().request(method, path, None if body is None else json.dumps(body),
                                              {**self.cluster.authorization(), **(headers or {})})
 
-    def authors(self, key, client=None):
+    def authors(self, key):
         """From the oldest version to the newest."""
-        return [version.author for version in (client or self.admin).collection("parts").history(key)][::-1]
-
-
-class AuthorsTest(AuthorsCase):
-    def setUp(self):
-        self.make_cluster(1)
+        return [version.author for version in self.admin.collection("parts").history(key)][::-1]
 
     def application(self, name):
         made = self.call("POST", "/v1/tokens", {"name": name, "role": "writer"}).json()
@@ -90,7 +79,7 @@ class AuthorsTest(AuthorsCase):
             self.assertRegex(self.cluster.run_tool(*words, "--authors"), rf'token scanner \({token}\)\s+"盘点')
             self.assertNotIn("scanner", self.cluster.run_tool(*words))
 
-        # Earlier releases import an exported line only if it has exactly four fields.
+        # Scripts rely on the four fields of an exported line.
         for collection in ("parts", "moves"):
             self.assertEqual(4, len(json.loads(self.cluster.run_tool("export", collection))))
             self.assertEqual("token", json.loads(self.cluster.run_tool("export", collection, "--authors"))["revision"]["author"]["kind"])
@@ -171,54 +160,6 @@ class AuthorsTest(AuthorsCase):
         backups.lose_site()
         backups.restore_site("--before", "mistake")
         self.assertEqual(expected, self.authors("P"))
-
-
-class MixedClusterTest(AuthorsCase):
-    def change_version(self, to):
-        wait_until(lambda: self.call("POST", "/v1/cluster/version", {"to": to}).status == 200, PATIENCE, f"the change to version {to}")
-        self.wait_for_version(to)
-
-    def restart(self, node, daemon, wipe=False):
-        self.cluster.terminate(node)
-        if wipe:
-            shutil.rmtree(self.cluster.node_directory(node) / "data")
-        self.cluster.daemon = daemon
-        self.cluster.start_node(node)
-        self.cluster.wait_ready(PATIENCE)
-
-    def test_a_release_without_authors_imports_files_with_authors(self):
-        self.make_cluster(1)
-        self.start()
-        self.admin.collection("parts").put("P", {"n": 1})
-        self.cluster.run_tool("export", "parts", self.place / "copy.ndjson", "--authors")
-        self.cluster.run_tool("purge", "parts", "--key", "P", "--archive", self.place)
-        self.cluster.declare("copy")
-        self.cluster.tool = build_of("0.6.0") / "bin/mainstay"
-        for name in ("copy", "parts"):
-            self.cluster.run_tool("import", name, self.place / f"{name}.ndjson")
-            self.assertEqual({"n": 1}, self.admin.collection(name).get("P").value)
-
-    def test_a_release_without_authors_shares_a_cluster_whose_rows_have_authors(self):
-        old = build_of("0.6.0") / "bin/mainstayd"
-        self.make_cluster(3)
-        self.start()
-        new, parts = self.cluster.daemon, self.admin.collection("parts")
-        for key in ("kept", "kept", "changed", "changed"):
-            parts.put(key, 1)
-        self.change_version(3)
-        self.restart(2, old)
-        self.restart(3, old, wipe=True)  # The downgrade has cut the log, so this node needs a snapshot.
-        parts.put("changed", 2)
-        nodes = [self.client(endpoint=endpoint) for endpoint in self.cluster.endpoints]
-        self.assertEqual([2, 2, 2], [node.collection("parts").get("changed").value for node in nodes])
-        wait_until(lambda: [member.role for member in self.admin.cluster().members] == 3 * ["voter"], PATIENCE, "three voters")
-        for node in (2, 3):
-            self.restart(node, new)
-        self.change_version(THIS_VERSION)  # This needs equal state hashes.
-        parts.delete("changed")
-        for node in nodes:
-            self.assertEqual([ADMIN, ADMIN], self.authors("kept", node))
-            self.assertEqual([ADMIN, None, None, ADMIN], self.authors("changed", node))
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
-"""A real release runs a user's service library, is upgraded, and returns. The option --release chooses it."""
+"""A real release runs a user's service library, is upgraded, and returns."""
 import shutil
 import time
 
 from clients.demo.plant.plant import Plant
 from tests.compat.backup_test import user_data
-from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
+from tests.compat.releases import CLUSTER_VERSION, PREVIOUS, build_of
 from tests.compat.stored_plant import held_by
 from tests.system.flows.harness import EXAMPLES, OWN_COLLECTIONS, Factory
 from tests.system.flows.hub_view import HubView
@@ -18,7 +18,7 @@ from tests.system.upgrade.release_numbers import THIS_VERSION
 
 from .careless import OPTIONS, CarelessCase, wait
 
-OLD = chosen_releases("commit")[-1]
+OLD = PREVIOUS
 
 
 class ReleasedLibraryTest(CarelessCase):
@@ -27,7 +27,7 @@ class ReleasedLibraryTest(CarelessCase):
         self.prepare({OLD: f'exec "{old}/bin/mainstayd" "$@"', CURRENT: ""})
         self.hosts.programs[CURRENT] = f'exec "{self.cluster.build.resolve()}/bin/mainstayd" "$@"'
         archives = [next(old.glob(f"*/*/libmainstay_{name}.a")) for name in ("actors_kit", "cluster", "record", "sys", "base")]
-        run("/usr/bin/c++", "-std=gnu++20", "-fPIC", "-shared", "-DFMT_SHARED", f"-I{old.parent.parent}",
+        run("g++", "-std=gnu++23", "-fPIC", "-shared", "-DFMT_SHARED", f"-I{old.parent.parent}",
             "tests/system/service/careless.cpp", old.parent.parent / "runtime/integration/adapter.cpp", *archives,
             *(f"-l{name}" for name in ("re2", "xxhash", "spdlog", "boost_json", "boost_container", "fmt", "caf_io", "caf_core")),
             "-Wl,--no-undefined", "-o", self.library)

@@ -10,8 +10,7 @@ mainstay_system_test(system_upgrade_regions_test MODULE tests.system.upgrade.reg
 mainstay_system_test(released_journey_test MODULE tests.system.upgrade.released_journey_test LABELS released)
 mainstay_system_test(released_pair_test MODULE tests.system.upgrade.released_pair_test LABELS released)
 mainstay_system_test(released_rollback_test MODULE tests.system.upgrade.released_rollback_test LABELS released)
-mainstay_system_test(released_tool_test MODULE tests.system.upgrade.released_tool_test LABELS released)
-mainstay_system_test(released_way_down_test MODULE tests.system.upgrade.released_way_down_test LABELS released)
+mainstay_system_test(released_tool_test MODULE tests.system.upgrade.released_tool_test EACH_CASE LABELS released)
 # These take longest, so they start first even when ctest has no times of an earlier run.
 set_tests_properties(system_exercise_test.a_release_that_forgets_fails_it system_upgrade_manual_test
                      system_upgrade_test.a_release_that_applies_wrongly_when_most_nodes_run_it_goes_back PROPERTIES COST 100)

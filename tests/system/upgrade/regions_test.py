@@ -6,12 +6,14 @@ import argparse
 import pathlib
 import unittest
 
+from tests.compat.releases import FLOOR
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.process import wait_until
 from tests.system.lab.regions import PATIENCE_SECONDS, Regions
 
 from .hosts import GOOD
+from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
 OLD, CURRENT, NEW = "0.8.0", "0.10.0", "0.10.1"
@@ -63,22 +65,12 @@ class RegionsTest(unittest.TestCase):
             self.assertIn("mainstay downgrade --to 0.9.0", self.north.run_tool(*words, "--to", OLD, check=False).stderr)
         self.assertIsNone(self.north.read("/v1/upgrade")["upgrade"])
 
-    def test_a_version_without_regions_needs_removal_and_counts_conflicts_as_loss(self):
-        def lower(**more):
-            return self.north.call("POST", "/v1/cluster/version", {"to": 2, **more})
-
-        self.pair.cut()
-        for region in (self.north, self.south):
-            self.assertEqual(region.put("orders", "A", region.region).status, 201)
-        self.pair.heal()
-        self.pair.wait_caught_up()
-        self.assertIn(b"region remove", lower(accept_loss=True).body)
-
-        self.north.run_tool("region", "remove")
-        self.assertIn(b"accept_loss", lower().body)
-        wait_until(lambda: lower(accept_loss=True).status == 200 and self.north.read("/v1/cluster")["cluster_version"] == 2,
-                   PATIENCE_SECONDS, "cluster version 2")
-        self.assertEqual(self.north.value("orders", "A"), self.south.value("orders", "A"))
+    def test_a_version_below_the_floor_is_refused(self):
+        for version in (1, FLOOR - 1):
+            answer = self.north.call("POST", "/v1/cluster/version", {"to": version, "accept_loss": True})
+            self.assertEqual(409, answer.status, answer.body)
+            self.assertIn(b"downgrade to release 0.9.0 first", answer.body)
+        self.assertEqual(THIS_VERSION, self.north.read("/v1/cluster")["cluster_version"])
 
 
 if __name__ == "__main__":

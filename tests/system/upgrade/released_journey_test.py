@@ -2,7 +2,7 @@
 
 The tool, the Python client, the example adapter and the example actor are those of that release. Only the adapter's directory is adapted.
 
-    python3 -m tests.system.upgrade.released_journey_test --build DIR [--release RELEASE]
+    python3 -m tests.system.upgrade.released_journey_test --build DIR
 """
 import argparse
 import concurrent.futures
@@ -18,7 +18,7 @@ import unittest
 from contextlib import closing
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
+from tests.compat.releases import CLUSTER_VERSION, PREVIOUS, build_of
 from tests.system.alerts.receivers import WebServer
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -29,7 +29,7 @@ from .hosts import Hosts
 from .release_numbers import THIS_RELEASE, THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = chosen_releases("commit")[-1]
+OLD = PREVIOUS
 OLD_VERSION, OLD_TREE = CLUSTER_VERSION[OLD], build_of(OLD).parents[1]
 PATIENCE = 120 * SLOWNESS
 TOKEN = "mst_" + "a" * 52

@@ -1,13 +1,13 @@
 """A pair of regions with an adapter goes from a real release to this tree, rolls back, and also returns after finalizing.
 
-    python3 -m tests.system.upgrade.released_pair_test --build DIR [--release RELEASE]
+    python3 -m tests.system.upgrade.released_pair_test --build DIR
 """
 import argparse
 import json
 import pathlib
 import unittest
 
-from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
+from tests.compat.releases import CLUSTER_VERSION, PREVIOUS, build_of
 from tests.system.lab import scratch
 from tests.system.lab.backups import restore
 from tests.system.lab.cases import run_tests
@@ -20,7 +20,7 @@ from .regions_test import CURRENT, QUICKLY
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = chosen_releases("commit")[-1]
+OLD = PREVIOUS
 OLD_VERSION = CLUSTER_VERSION[OLD]
 IS_BEHIND = OLD_VERSION < THIS_VERSION
 ADAPTER = """kind = "file"

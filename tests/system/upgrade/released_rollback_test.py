@@ -1,6 +1,6 @@
 """A real release returns by itself although alerts are defined, and reads what this release has written.
 
-    python3 -m tests.system.upgrade.released_rollback_test --build DIR [--release RELEASE]
+    python3 -m tests.system.upgrade.released_rollback_test --build DIR
 """
 import argparse
 import json
@@ -10,7 +10,7 @@ import unittest
 from contextlib import closing
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import build_of, chosen_releases
+from tests.compat.releases import PREVIOUS, build_of
 from tests.system.alerts.receivers import WebServer
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups, restore
@@ -23,7 +23,7 @@ from .hosts import Hosts
 from .regions_test import CURRENT
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = chosen_releases("commit")[-1]
+OLD = PREVIOUS
 PATIENCE = 300 * SLOWNESS
 
 

@@ -1,6 +1,6 @@
 """A released tool plans and performs every step of an upgrade, at the cluster version that the steps themselves leave.
 
-    python3 -m tests.system.upgrade.released_tool_test --build DIR [--release RELEASE]
+    python3 -m tests.system.upgrade.released_tool_test --build DIR
 """
 import argparse
 import pathlib
@@ -8,7 +8,8 @@ import time
 import unittest
 
 from clients.demo.plant.files import write_whole
-from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
+from tests.compat.releases import CLUSTER_VERSION, PREVIOUS, build_of
+from tests.compat.stored_versions import change_version
 from tests.compat.transcript import text_matches
 from tests.system.lab import scratch
 from tests.system.lab.backups import Backups
@@ -20,7 +21,7 @@ from .regions_test import CURRENT, NEW
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = chosen_releases("commit")[-1]
+OLD = PREVIOUS
 OLD_VERSION = CLUSTER_VERSION[OLD]
 PATIENCE = 300 * SLOWNESS
 IS_BEHIND = OLD_VERSION < THIS_VERSION
@@ -115,6 +116,14 @@ class ReleasedToolTest(unittest.TestCase):
         self.assertIn("[source.types.pick]", self.refused_upgrade())
         (self.adapters / "broken.toml").unlink()
         self.define(CONTRACT)
+        self.upgrade(CURRENT, OLD_VERSION)
+
+    def test_a_cluster_below_the_floor_must_be_finalized_first(self):
+        wait_until(lambda: self.cluster.view(1)["cluster_version"] == OLD_VERSION, PATIENCE, "the version of a new cluster")
+        change_version(self.cluster, OLD_VERSION - 1)
+        self.hosts.wait_able(CURRENT)
+        self.assertIn(f"needs version {OLD_VERSION} or later", self.refused_upgrade())
+        wait_until(lambda: self.cluster.run_tool("upgrade", "finalize", check=False).returncode == 0, PATIENCE, "the finalization")
         self.upgrade(CURRENT, OLD_VERSION)
 
     def test_it_upgrades_rolls_back_finalizes_and_downgrades(self):

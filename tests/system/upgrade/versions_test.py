@@ -13,6 +13,7 @@ import unittest
 from contextlib import closing
 
 from tests.compat.mixed_plant import MixedCluster
+from tests.compat.releases import FLOOR, PREVIOUS, build_of
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.client import Answer, Client
@@ -22,7 +23,7 @@ from .release_numbers import NEXT_VERSION, THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
 NEXT = pathlib.Path("build/next/bin/mainstayd").resolve()
-RELEASED = [path.resolve() for path in sorted(pathlib.Path("build/released").glob("*/build/check/bin/mainstayd"))]
+RELEASED = build_of(PREVIOUS) / "bin/mainstayd"
 LATER_RELEASE_NEEDED = 76
 RECORDS = 600  # more than one entry of the log converts
 
@@ -82,14 +83,13 @@ class VersionsTest(unittest.TestCase):
 
         self.cluster.terminate(3)
         self.assertEqual(self.start_alone(3, self.this), LATER_RELEASE_NEEDED)
-        for released in RELEASED:
-            self.assertNotEqual(self.start_alone(3, released), 0)
-        self.refuse(1, "accept_loss")
+        self.assertNotEqual(self.start_alone(3, RELEASED), 0)
+        self.refuse(FLOOR, "accept_loss")
         self.cluster.start_node(3)
         self.cluster.wait_ready()
 
-        self.go_to(1, accept_loss=True)
-        for program in [self.this, *RELEASED]:
+        self.go_to(FLOOR, accept_loss=True)
+        for program in (self.this, RELEASED):
             self.run_all(program)
             for node in self.cluster.ids:
                 answers = [self.ask(node, "GET", f"/v1/collections/notes/records/A-{number}") for number in range(0, RECORDS, 50)]

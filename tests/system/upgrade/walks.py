@@ -1,4 +1,4 @@
-"""Random walks of three nodes over release 0.5.0, this one and the test release "next", while clients write and nodes crash or are cut off.
+"""Random walks of three nodes over the previous release, this one and the test release "next", while clients write and nodes fail.
 
     python3 -m tests.system.upgrade.walks --build DIR [--walks 200] [--seed 1] [--clusters 4]
 
@@ -22,6 +22,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
+from tests.compat.releases import FLOOR, PREVIOUS, build_of
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
 from tests.system.lab.process import SLOWNESS, wait_until
@@ -30,13 +31,12 @@ from tests.system.lab.writers import verify
 from .hosts import Hosts
 from .release_numbers import NEXT_RELEASE, NEXT_VERSION, THIS_RELEASE, THIS_VERSION
 
-FIRST, THIS, NEXT = "0.5.0", THIS_RELEASE, NEXT_RELEASE
-VERSION_OF = {FIRST: 1, THIS: THIS_VERSION, NEXT: NEXT_VERSION}
+THIS, NEXT = THIS_RELEASE, NEXT_RELEASE
+VERSION_OF = {PREVIOUS: FLOOR, THIS: THIS_VERSION, NEXT: NEXT_VERSION}
 MOVES = 5
 PATIENCE = 120 * SLOWNESS
-# Each as this release says it, and as 0.5.1 does.
-CRASHED = r"stopped unexpectedly$|did not become ready in time$|ended by itself$|it ended, or was not ready in time$"
-ROLLED_BACK = ("rollback requested by", "taken back by")
+CRASHED = r"stopped unexpectedly$|did not become ready in time$"
+ROLLED_BACK = "rollback requested by"
 
 
 class Move(typing.NamedTuple):
@@ -49,8 +49,8 @@ class Move(typing.NamedTuple):
 class Walk:
     def __init__(self, place: str, build: str, seed: int) -> None:
         self.chance = random.Random(seed)
-        daemons = {FIRST: "build/released/0.5.0/build/check", THIS: build, NEXT: "build/next"}
-        self.release = self.chance.choice([FIRST, FIRST, THIS, NEXT])
+        daemons = {PREVIOUS: build_of(PREVIOUS), THIS: build, NEXT: "build/next"}
+        self.release = self.chance.choice([PREVIOUS, PREVIOUS, THIS, NEXT])
         # The group of a process tells the firewall whose packets these are.
         start = 'exec setpriv --regid "$GROUP" --keep-groups --pdeathsig keep "{}/bin/mainstayd" "$@"'
         self.hosts = Hosts(place, build, {release: start.format(pathlib.Path(daemons[release]).resolve())
@@ -87,12 +87,12 @@ class Walk:
         if self.soaking:
             finalize = ("finalize", lambda fault: self.steer("finalize", fault))
             return [finalize, finalize, ("back", lambda fault: self.steer("back", fault))]
-        if self.release == FIRST:
-            return [("from 0.5.0", lambda fault: self.by_hand(THIS, fault))]
+        if self.release == PREVIOUS:
+            return [(f"from {PREVIOUS}", lambda fault: self.by_hand(THIS, fault))]
         name = "upgrade" if self.release == THIS else "downgrade"
         whole = (name, lambda fault: self.begin(fault, None))
         moves = [whole, whole, (name + ", back on the way", lambda fault: self.begin(fault, self.chance.uniform(0, 5)))]
-        return moves + [("to 0.5.0", lambda fault: self.by_hand(FIRST, fault))] * (self.release == THIS)
+        return moves + [(f"to {PREVIOUS}", lambda fault: self.by_hand(PREVIOUS, fault))] * (self.release == THIS)
 
     # --- faults ---
 
@@ -141,10 +141,10 @@ class Walk:
 
     def by_hand(self, release: str, fault: Callable[[], None]) -> None:
         """Restarts each node with the release. The fault comes while releases are mixed."""
-        if release == FIRST:
-            wait_until(lambda: self.client.request("POST", "/v1/cluster/version", '{"to":1}').status == 200, PATIENCE, "version 1")
-            wait_until(lambda: all((self.cluster.view(node) or {}).get("cluster_version_stored") == 1 for node in self.cluster.ids),
-                       PATIENCE, "nodes that hold version 1 alone")
+        if release == PREVIOUS:
+            wait_until(lambda: self.client.request("POST", "/v1/cluster/version", json.dumps({"to": FLOOR})).status == 200, PATIENCE,
+                       f"version {FLOOR}")
+            wait_until(lambda: self.all_show("cluster_version_stored", FLOOR), PATIENCE, f"nodes that hold version {FLOOR} alone")
         order = self.chance.sample(self.cluster.ids, len(self.cluster.ids))
         struck = self.chance.choice(order[:-1])
         for node in order:

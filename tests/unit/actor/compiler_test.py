@@ -23,7 +23,7 @@ def compile_lines(lines):
     functions = [f"void f{at}(KindOf<Goods>& kind, TurnOf<Goods>& turn, Turn& plain) {{ {line} }}\n" for at, line in enumerate(lines)]
     with tempfile.TemporaryDirectory() as place:
         (source := pathlib.Path(place, "use.cpp")).write_text(START + "".join(functions))
-        done = subprocess.run([COMPILER, "-std=c++20", "-fsyntax-only", "-isystem", ".", source], capture_output=True, text=True)
+        done = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", "-isystem", ".", source], capture_output=True, text=True)
     named = {int(number) - 1 - START.count("\n") for number in re.findall(r"use\.cpp:(\d+):", done.stderr)}
     return done.returncode == 0, [line for at, line in enumerate(lines) if at in named]
 

@@ -96,27 +96,6 @@ TEST_F(ActorDraftTest, AnEntryReadsTheSameBeforeAndAfterItsCommit) {
   EXPECT_EQ(seen.view(), Draft{records}.get("stock", "id").value().view());
 }
 
-TEST_F(ActorDraftTest, BeforeVersionFiveTurnsThatQueryExcludeEachOther) {
-  records.cluster_version = 4;
-  log.emplace_back(record::single(record::put_action("things", "late", Json(1))), now);
-  const auto list = [](Draft& turn) {
-    EXPECT_EQ(turn.list("things", "", "", 9).value().records.size(), 1U);
-  };
-  const auto first = command_of("a", list), second = command_of("b", list);
-  EXPECT_FALSE(has_ranges_or_steps(first));
-  EXPECT_FALSE(apply(first).refused);
-  EXPECT_EQ(apply(second).refused, Errc::precondition_failed);
-
-  const auto reading = command_of("c", [](Draft& turn) {
-    turn.balance("stock", {{"at", "A"}}).value();
-    EXPECT_EQ(turn.balance("stock", {}).error().code, Errc::not_ready);
-    EXPECT_EQ(turn.balances("stock", {}).error().code, Errc::not_ready);
-    EXPECT_EQ(turn.find("things", "n", Json(1)).error().code, Errc::not_ready);
-  });
-  post("A", "B");
-  EXPECT_EQ(apply(reading).refused, Errc::precondition_failed);
-}
-
 TEST_F(ActorDraftTest, StepsRunOnceUpToARejectedOneAndExpire) {
   record::Command command;
   command.operation = "steps";

@@ -1,7 +1,9 @@
 #include "runtime/actor/follow.hpp"
 
+#include "runtime/actor/follow_position.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/record/memory_state.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/record/two_regions.hpp"
 
@@ -28,8 +30,12 @@ class FollowTest : public record::TwoRegions {
   void follow(TestRegion& region, int pages = 20) {
     Following following{"tally", {{"orders", pointer, method, "deleted"}}};
     for (; pages != 0; --pages) {
-      const auto step = following.next(region.state, true, region.options.version).value();
+      auto step = following.next(region.state, true).value();
       if (!step.command) return;
+      if (!replicates_position)
+        std::erase_if(step.command->actions, [](const record::Action& action) {
+          return action.collection == replicated_follow_positions;
+        });
       region.must(*step.command);
       for (const record::Action& action : step.command->actions) {
         if (action.collection != "hub-mail-tally") continue;
@@ -58,6 +64,7 @@ class FollowTest : public record::TwoRegions {
   // The last value that each actor has received for each record.
   std::map<std::pair<std::string, std::string>, std::string> holdings;
   int repeats = 0;
+  bool replicates_position = true;  // Before cluster version 5, only the local row was stored.
 };
 
 class FollowSeedTest : public FollowTest, public testing::WithParamInterface<std::uint64_t> {};
@@ -203,18 +210,24 @@ TEST_F(FollowTest, AStandbyThatBecomesAClusterOfItsOwnContinues) {
   EXPECT_THAT(got, ElementsAre("initial 1", "deleted 1"));
 }
 
-TEST_F(FollowTest, APeerWithAnEarlierReleaseCausesAnInitialLoad) {
-  follow(north);
-  north.options.version = south.options.version = south.newest = 4;
-  hand_over(north);
-  south.must(writing("orders", "A", "1"));
-  hand_over(south);
-  follow(north);
-  EXPECT_THAT(got, ElementsAre("initial 1", HasSubstr("twice")));
+TEST_F(FollowTest, APositionKeepsItsStoredBytes) {
+  FollowPosition position;
+  position.done = {7, 1};
+  position.stamps[2] = {5, 6};
+  position.loaded = {"a"};
+  position.loading = "b";
+  position.reloading = {"c"};
+  position.retired["d"].has_heir = true;
+  record::MemoryState empty;
+  EXPECT_EQ(save_follow_position(empty, "tally", position).actions.at(0).value.view(),
+            R"({"revision":7,"changes":1,"stamps":[{"region":2,"millis":5,"counter":6}],)"
+            R"("overlap":0,"service":"tally","loaded":["a"],"region":0,"peer":0,"peer_revision":0,)"
+            R"("loading":"b","after":"","reloading":["c"],"reload_after":0,"retired":[)"
+            R"({"revision":0,"changes":0,"stamps":[],"overlap":0,"rule":"d","heir":true}]})");
 }
 
 TEST_F(FollowTest, APositionOfVersionFourLastsUntilThePeerRunsTheKind) {
-  north.options.version = south.options.version = 4;
+  replicates_position = false;
   north.must(record::declare_rows("tally", "{}"));
   north.must(writing("tally", "A", "1"));
   north.must(writing("orders", "A", "1"));

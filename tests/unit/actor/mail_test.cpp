@@ -117,20 +117,16 @@ TEST_F(ActorMailTest, TheLargestReplyAndARefusalComeBackAsAnswers) {
   EXPECT_TRUE(rows(mail::Lane::dead).empty());
 }
 
-TEST_F(ActorMailTest, ACrashedRequestIsAnsweredWhenItIsSettledAndBlocksADowngradeUntilThen) {
+TEST_F(ActorMailTest, ACrashedRequestIsAnsweredWhenItIsSettled) {
   on("check", crash);
   call("ask", "1");
   call("ask", "2");
   EXPECT_EQ(seen("method"), (Texts{"ask", "ask"}));
   commit(mail::discard(records.state(), "sale", rows(mail::Lane::dead).at(0)));
   EXPECT_THAT(seen("body").back(), testing::ContainsRegex("error.*bug"));
-  EXPECT_FALSE(mail::check_mail_allows(records.state(), 4));
   on("check");
   retry_all();
   EXPECT_EQ(seen("body").back(), R"({"reply":null})");
-  EXPECT_TRUE(mail::check_mail_allows(records.state(), 4));
-  records.cluster_version = 4;
-  EXPECT_EQ(call("ask", "3").error, Errc::not_ready);
 }
 
 TEST_F(ActorMailTest, ATurnKnowsItsCallerAndARetryMayUseAnotherToken) {

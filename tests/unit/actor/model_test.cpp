@@ -133,9 +133,6 @@ class World {
  public:
   explicit World(std::uint64_t seed) : random_{seed} {
     if (seed % 2 == 0) rules_.push_back({"payments", "/to", "paid", ""});
-    if (seed % 5 == 0)
-      leader_.cluster_version = runners_[0].replica.cluster_version =
-          runners_[1].replica.cluster_version = 4;
     for (const char* name : {follow_positions, "journal", "shared", "payments"})
       commit(record::declare_rows(name, "{}"));
     commit(record::declare_rows(

@@ -100,7 +100,7 @@ class Notifiers : public ::testing::Test, public sys::Clock {
       view.disk_free_bytes = id == 3 ? free_on_3 : view.disk_total_bytes;
       view.disk_low = view.disk_free_bytes == 0;
       report->alerts = notifier->status();
-      reports[view.self] = {true, true, view.release, report, monotonic(), report};
+      reports[view.self] = {true, view.release, report, monotonic(), report};
     }
   }
 

@@ -394,6 +394,19 @@ TEST(Tokens, ThreadsThatShareTheParsedRowsEachGetTheirOwn) {
   other.join();
 }
 
+TEST(Tokens, KeepTheirStoredBytes) {
+  for (const char* row :
+       {R"({"hash":"h","name":"n","role":"admin","created":"c","expires":null})",
+        R"({"hash":"h","name":"n","role":"reader","collections":[],"created":"c","expires":null,)"
+        R"("region":true})",
+        R"({"hash":"h","grants":["g"],"write":["w"],"operate":["o"],"name":"n","role":"operator",)"
+        R"("collections":["a"],"read":["r"],"audit":true,"calls":["k/*"],"subject":"s",)"
+        R"("created_by":"b","creator_subject":"p","created":"c","expires":"e"})"})
+    EXPECT_EQ(to_json(parse_token_record(row).value()), row);
+  EXPECT_FALSE(parse_token_record(R"({"hash":"x","role":"admin","collections":null})"));
+  EXPECT_FALSE(parse_token_record(R"({"hash":"x","role":"open"})"));
+}
+
 TEST(Tokens, ComeBackFromTheirRecord) {
   for (const TokenRecord& kept :
        {TokenRecord{"a \"b\"", "sha256:00", Role::operating, {}, "2023", {}},

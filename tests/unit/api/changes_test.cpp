@@ -56,13 +56,17 @@ TEST_F(ChangesTest, APageHasEveryChangeInOrder) {
   EXPECT_EQ(
       page.body.view(),
       R"({"changes":[{"revision":3,"position":0,"of":1,"collection":"orders","key":"a","type":"put",)"
-      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-1","value":{  "n": 1}},)"
+      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-1",)"
+      R"("author":{"kind":"anonymous","name":"anybody"},"value":{  "n": 1}},)"
       R"({"revision":4,"position":0,"of":2,"collection":"orders","key":"b","type":"put",)"
-      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-2","value":1},)"
+      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-2",)"
+      R"("author":{"kind":"anonymous","name":"anybody"},"value":1},)"
       R"({"revision":4,"position":1,"of":2,"collection":"other","key":"c","type":"put",)"
-      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-2","value":1},)"
+      R"("version":1,"time":"2023-11-14T22:13:20.000Z","operation":"made-2",)"
+      R"("author":{"kind":"anonymous","name":"anybody"},"value":1},)"
       R"({"revision":5,"position":0,"of":1,"collection":"orders","key":"a","type":"delete",)"
-      R"("version":2,"time":"2023-11-14T22:13:20.000Z","operation":"made-3"}],"next":5})");
+      R"("version":2,"time":"2023-11-14T22:13:20.000Z","operation":"made-3",)"
+      R"("author":{"kind":"anonymous","name":"anybody"}}],"next":5})");
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=5").body.view(), R"({"changes":[],"next":5})");
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=now").body.view(), R"({"changes":[],"next":5})");
 }
@@ -479,7 +483,7 @@ TEST_F(ChangesTest, APositionLastsUntilAChangeOfItsCollectionsExpires) {
   EXPECT_EQ(resume(friday).status, 410);
   EXPECT_EQ(resume(monday).status, 200);
   put("b");
-  weekend(4);
+  weekend(4);  // An older cluster has not recorded which collections the expired changes had.
   EXPECT_EQ(resume(monday).status, 410);
   const std::string upgraded = position();
   weekend(5);

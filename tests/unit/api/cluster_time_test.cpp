@@ -12,7 +12,6 @@ class ClusterTimeTest : public testing::Test, protected ApiFixture {
  protected:
   ClusterTimeTest() {
     backend.declare("orders");
-    backend.cluster_view.cluster_version = record::majority_time_version;
     backend.cluster_view.clock = {.millis = sys::millis_of(clock.wall()), .confirmed = true};
   }
   http::Response reset() { return ask(Method::post, "/v1/cluster/time/reset"); }
@@ -29,10 +28,7 @@ TEST_F(ClusterTimeTest, AStoredTimeThatIsAheadMakesThePresentUncertain) {
               testing::HasSubstr(R"([{"from":"2023-11-14T22:13:20.000Z","until":null}])"));
 }
 
-TEST_F(ClusterTimeTest, AResetNeedsVersionThreeAndAConfirmedTime) {
-  backend.cluster_view.cluster_version = 2;
-  EXPECT_THAT(reset().body.view(), testing::HasSubstr("--raise-version"));
-  backend.cluster_view.cluster_version = 3;
+TEST_F(ClusterTimeTest, AResetNeedsAConfirmedTime) {
   backend.cluster_view.clock.confirmed = false;
   EXPECT_EQ(reset().status, 409);
   EXPECT_THAT(backend.commands, testing::IsEmpty());

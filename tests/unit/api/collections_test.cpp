@@ -122,7 +122,7 @@ class DeclarationChangeTest : public CollectionsTest,
     };
   }
 };
-INSTANTIATE_TEST_SUITE_P(Versions, DeclarationChangeTest, testing::Values(3U, 4U, 5U, 6U));
+INSTANTIATE_TEST_SUITE_P(Versions, DeclarationChangeTest, testing::Values(5U, 6U));
 
 TEST_P(DeclarationChangeTest, OmittedSettingsStay) {
   EXPECT_EQ(put("orders", R"({"retention":{}})").status, 200);
@@ -185,7 +185,6 @@ TEST_P(DeclarationChangeTest, AConcurrentChangeIsNeverOverwritten) {
 }
 
 TEST_F(CollectionsTest, DeletingALedgerGivesNoImpossibleAdvice) {
-  backend.cluster_view.cluster_version = 4;
   put("moves", R"({"kind":"ledger","ledger":{"dimensions":["bin"]}})");
   ask(Method::post, "/v1/collections/moves/entries",
       R"({"id":"1","quantity":"1","from":{"bin":"A"},"to":{"bin":"B"}})");

@@ -224,12 +224,8 @@ class ContractTest : public testing::Test {
         router = {};
         add_routes(router, backend, clock, without_auth(), &provider);
       }
-      if (operation.path == "/v1/cluster/time/reset" || operation.path == "/v1/cluster/retention") {
-        backend.cluster_view.cluster_version = record::majority_time_version;
+      if (operation.path == "/v1/cluster/time/reset" || operation.path == "/v1/cluster/retention")
         backend.cluster_view.clock.confirmed = true;
-      }
-      for (const char* ending : {"/purge", "/shrink", "/erase"})
-        if (operation.path.ends_with(ending)) backend.cluster_view.cluster_version = 4;
       if (operation.path.starts_with("/v1/items/")) add_item();
       if (operation.path.starts_with("/v1/adapters"))
         put_row(backend, integration::hub::states, "%notice/wms/vanished/A-3",
@@ -253,7 +249,6 @@ class ContractTest : public testing::Test {
     }
 
     void add_item() {
-      backend.cluster_view.cluster_version = 5;
       backend.declare("items");
       for (const char* item :
            {R"({"unit":"EA","conversions":[{"unit":"BX","quantity":"120"}]})", R"({"unit":"EA"})"})
@@ -261,15 +256,9 @@ class ContractTest : public testing::Test {
     }
 
     void add_region(const Operation& operation) {
-      backend.cluster_view.cluster_version = record::regions_version;
       if (operation.text() == "post /v1/region/peer") return;
       RegionPair pair{backend, clock};
       conflict = pair.make_conflict("drafts");
-      if (operation.path == "/v1/region/times") {
-        backend.cluster_view.cluster_version = pair.south.options.version = pair.south.newest =
-            record::region_times_version;
-        pair.exchange();
-      }
       if (operation.path == "/v1/region/take-over" || operation.path == "/v1/region/resume")
         pair.pass(Millis{30'000});
     }

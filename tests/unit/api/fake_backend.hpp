@@ -29,7 +29,9 @@ class ManualClock final : public sys::Clock {
 
 class FakeBackend final : public Backend {
  public:
-  explicit FakeBackend(const ManualClock& clock) : clock_{clock} {}
+  explicit FakeBackend(const ManualClock& clock) : clock_{clock} {
+    cluster_view.cluster_version = record::version_floor;
+  }
 
   Result<VersionPlan> plan_version(std::uint32_t) override { return version_plan; }
   void submit(record::Command command, MonotonicTime deadline,
@@ -108,6 +110,7 @@ class FakeBackend final : public Backend {
     for (const MemberView& member : cluster_view.members)
       if (member.active || member.id == cluster_view.self) standing.active.push_back(member.id);
     standing.clock_difference_ms = clock_difference_ms;
+    standing.cluster_version = cluster_view.cluster_version;
     return standing;
   }
 
@@ -144,12 +147,10 @@ class FakeBackend final : public Backend {
   record::Outcome apply(record::Command command) {
     record::LogBatch batch;
     batch.wall_millis = sys::millis_of(clock_.wall());
-    const auto version = static_cast<std::uint16_t>(
-        std::min(cluster_view.cluster_version, record::newest_version()));
+    const auto version = static_cast<std::uint16_t>(apply_options().version);
     batch.batches.push_back({NodeId{1}, BootId{1}, 1, {std::move(command)}, version});
-    const auto outcomes =
-        record::apply(*state, declarations, state->counters().applied_index + 1, 1, batch,
-                      {.window_ms = limits::retention_window_ms, .version = version});
+    const auto outcomes = record::apply(*state, declarations, state->counters().applied_index + 1,
+                                        1, batch, apply_options());
     return outcomes.front().outcomes.front();
   }
   void declare(const std::string& name, const std::string& declaration = "{}") {
@@ -167,7 +168,7 @@ class FakeBackend final : public Backend {
   // indexes.
   void tick() {
     record::apply_nothing(*state, declarations, state->counters().applied_index + 1, 1,
-                          {limits::retention_window_ms});
+                          apply_options());
   }
 
   void end_barriers() {
@@ -230,6 +231,11 @@ class FakeBackend final : public Backend {
   int declared = 0;
 
  private:
+  record::ApplyOptions apply_options() const {
+    return {.window_ms = limits::retention_window_ms,
+            .version = std::min(cluster_view.cluster_version, record::newest_version())};
+  }
+
   const ManualClock& clock_;
 };
 

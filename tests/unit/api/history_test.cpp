@@ -39,13 +39,15 @@ TEST_F(HistoryTest, VersionsAreListedNewestFirst) {
   ask(Method::remove, a1);
   ask(Method::put, a1, "3");
   const auto all = ask(Method::get, std::string{a1} + "/history");
-  EXPECT_EQ(
-      all.body.view(),
-      R"({"versions":[)"
-      R"({"version":3,"revision":4,"time":"2023-11-14T22:13:20.001Z","type":"put","value":3},)"
-      R"({"version":2,"revision":3,"time":"2023-11-14T22:13:20.001Z","type":"delete"},)"
-      R"({"version":1,"revision":2,"time":"2023-11-14T22:13:20.000Z","type":"put",)"
-      R"("value":{"n": 1}}],"next":null})");
+  EXPECT_EQ(all.body.view(),
+            R"({"versions":[)"
+            R"({"version":3,"revision":4,"time":"2023-11-14T22:13:20.001Z",)"
+            R"("author":{"kind":"anonymous","name":"anybody"},"type":"put","value":3},)"
+            R"({"version":2,"revision":3,"time":"2023-11-14T22:13:20.001Z",)"
+            R"("author":{"kind":"anonymous","name":"anybody"},"type":"delete"},)"
+            R"({"version":1,"revision":2,"time":"2023-11-14T22:13:20.000Z",)"
+            R"("author":{"kind":"anonymous","name":"anybody"},"type":"put",)"
+            R"("value":{"n": 1}}],"next":null})");
   const auto first = body_of(ask(Method::get, std::string{a1} + "/history?limit=1"));
   EXPECT_EQ(first.at("versions").as_array().size(), 1U);
   EXPECT_EQ(first.at("next"), 4);

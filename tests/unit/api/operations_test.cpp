@@ -62,7 +62,7 @@ TEST_F(OperationsTest, ALateFenceDoesNotDenyAnAppliedWrite) {
   const auto key = [this] {
     return fmt::format("py-{:012x}{:020}", backend.state->counters().stamp.millis, 7);
   };
-  for (const unsigned version : {4U, 5U}) {
+  for (const unsigned version : {5U, 6U}) {
     backend.cluster_view.cluster_version = version;
     const std::string old = key() + "-0";
     ask(Method::put, "/v1/collections/loads/records/a", "1", {{"Idempotency-Key", old}});

@@ -54,17 +54,15 @@ class PartialAnswerTest : public QuestionTest {
   }
   // Runs the leader's upkeep, and lets the node build the indexes.
   void add_indexes() {
-    backend.cluster_view.cluster_version = 5;
-    auto patch = integration::add_ledger_indexes(*backend.state, 5);
+    auto patch = integration::add_ledger_indexes(*backend.state);
     ASSERT_TRUE(patch);
     patch->operation = backend.make_operation_id();
     ASSERT_FALSE(backend.apply(*patch).refused);
     backend.tick();
-    EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5));
+    EXPECT_FALSE(integration::add_ledger_indexes(*backend.state));
   }
   // Returns how many orders a purge would take.
   std::string purgeable_orders() {
-    backend.cluster_view.cluster_version = 5;
     const char* body = R"({"before":"2099-01-01T00:00:00Z","dry_run":true})";
     const auto plan = post("/v1/collections/orders/purge", body, caller);
     EXPECT_EQ(plan.status, 200) << plan.body.view();
@@ -285,9 +283,8 @@ TEST_F(PartialAnswerTest, APurgeKeepsAnOrderWhileItsMovesReopenIt) {
 }
 
 TEST_F(PartialAnswerTest, OnlyAStandardLedgerGetsItsMissingIndexesAndKeepsItsSettings) {
-  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5));
+  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state));
   declare_standard_ledger(R"(,"description":"Ours","indexes":[{"name":"order","pointer":"/lot"}])");
-  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 3));
   add_indexes();
   const char* target = "collections/stock_moves";
   EXPECT_EQ(at(query(target), "/declaration/description"), "Ours");
@@ -297,7 +294,7 @@ TEST_F(PartialAnswerTest, OnlyAStandardLedgerGetsItsMissingIndexesAndKeepsItsSet
   std::string own = R"({"name":"i0","pointer":"/lot"})";
   for (int i = 1; i < 16; ++i) own += fmt::format(R"(,{{"name":"i{}","pointer":"/lot"}})", i);
   declare_standard_ledger(R"(,"indexes":[)" + own + "]");
-  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5)) << "no room is left";
+  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state)) << "no room is left";
 }
 
 TEST_F(PartialAnswerTest, AShipmentWithAnOrderKeyCountsForThatOrderAlone) {
@@ -377,7 +374,6 @@ TEST_F(PartialAnswerTest, AfterAPurgeSearchStaysCompleteForNamesAndOtherLots) {
 }
 
 TEST_F(PartialAnswerTest, APurgeKeepsTheStatusOfALotThatIsOnHandOrInTransit) {
-  backend.cluster_view.cluster_version = 5;
   backend.declare("lot_status");
   for (const char* location : {"CUSTOMER", "TRANSIT", "W"}) {
     book("1", location, "SUPPLIER", location);

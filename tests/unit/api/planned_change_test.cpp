@@ -26,7 +26,7 @@ class PlannedChangeTest : public FlowFixture {
                    bool paused = false) {
     upgrade::Plan plan;
     plan.number = plan.since = sys::millis_of(clock.wall());
-    plan.from = "0.5.1", plan.to = "0.5.2", plan.order = {2, 3, 1};
+    plan.from = "0.9.0", plan.to = "0.9.1", plan.order = {2, 3, 1};
     plan.state = state, plan.moved = moved, plan.why = why, plan.paused = paused;
     put_row(backend, upgrade::rows, upgrade::plan_key, to_value(plan));
   }
@@ -35,9 +35,9 @@ class PlannedChangeTest : public FlowFixture {
   void set_host(std::uint64_t node, const std::string& release, const std::string& problem = "") {
     upgrade::Host host{.node = node, .release = release, .ready_since = 1, .problem = problem};
     for (std::uint64_t i = 0; i < 24; ++i) {
-      const bool is_new = i >= 12 && release == "0.5.2";
+      const bool is_new = i >= 12 && release == "0.9.1";
       host.windows.push_back(
-          {i, is_new ? "0.5.2" : "0.5.1", is_new ? 20'000U : 10'000U, 900, false, 50});
+          {i, is_new ? "0.9.1" : "0.9.0", is_new ? 20'000U : 10'000U, 900, false, 50});
     }
     put_row(backend, upgrade::rows, upgrade::node_key(node), to_value(host));
   }
@@ -63,7 +63,7 @@ TEST_F(PlannedChangeTest, PlansWarnAboutWhatTheActionWouldMeet) {
             "discard_letter never_applied");
   EXPECT_EQ(codes("/v1/services/backup/pause"), "pause_service stops_backups");
   EXPECT_EQ(codes("/v1/backups/backup/run"), "run_backup backup_running backup_problem");
-  EXPECT_EQ(codes("/v1/upgrade", R"({"to":"0.5.2"})"), "rehearse upgrade_nodes");
+  EXPECT_EQ(codes("/v1/upgrade", R"({"to":"0.9.1"})"), "rehearse upgrade_nodes");
   const auto repair =
       post("/v1/adapters/wms/reconcile?dry_run=true", R"({"name":"orders","repair":true})");
   EXPECT_EQ(at(repair, "/plan"), "try to repair 1 open discrepancy of adapter wms");
@@ -105,7 +105,7 @@ TEST_F(PlannedChangeTest, AnUpgradeShowsEachNodesStepAndBothReleases) {
   set_upgrade(upgrade::State::moving, 1);
   EXPECT_EQ(steps(), "waiting restarting waiting");
   EXPECT_EQ(progress("/nodes/1/figures/reads"), "null");
-  set_host(1, "0.5.1"), set_host(2, "0.5.2"), set_host(3, "0.5.1");
+  set_host(1, "0.9.0"), set_host(2, "0.9.1"), set_host(3, "0.9.0");
   EXPECT_EQ(steps(), "waiting watching waiting");
   EXPECT_EQ(progress("/nodes/1/figures/old/read_us"), "10000");
   EXPECT_EQ(progress("/nodes/1/figures/new/read_us"), "20000");
@@ -121,14 +121,14 @@ TEST_F(PlannedChangeTest, AnUpgradeTellsWhatAPersonHasToDecide) {
   EXPECT_EQ(progress("/question/code"), "paused");
   set_upgrade(upgrade::State::moving, 1, "node 2 may be slower", true);
   EXPECT_EQ(progress("/question/code"), "inconclusive");
-  EXPECT_EQ(codes("/v1/upgrade/resume"), "resume_upgrade stops_comparing");
+  EXPECT_EQ(codes("/v1/upgrade/resume"), "resume_upgrade");
   set_upgrade(upgrade::State::soaking, 3);
   EXPECT_EQ(progress("/question/code"), "finalize");
   EXPECT_EQ(codes("/v1/upgrade/finalize"), "finalize_upgrade no_rollback");
   set_upgrade(upgrade::State::ended, 0, "node 2 is slower");
   EXPECT_EQ(progress("/outcome"), "rolled_back");
   EXPECT_EQ(progress("/question/code"), "rolled_back");
-  set_host(2, "0.5.2", "unknown setting");
+  set_host(2, "0.9.1", "unknown setting");
   EXPECT_EQ(progress("/question/code"), "rollback_blocked");
   EXPECT_EQ(steps(), "returned failed returned");
 }

@@ -15,7 +15,6 @@ class PurgeRouteTest : public testing::Test, protected ApiFixture {
     backend.declare("notes");
     fill_hub(backend);
     ask(http::Method::put, note, "1");
-    backend.cluster_view.cluster_version = 4;
   }
   http::Response purge(const std::string& more = "") {
     return ask(http::Method::post, "/v1/collections/notes/purge", R"({"key":"a")" + more + "}");
@@ -23,9 +22,6 @@ class PurgeRouteTest : public testing::Test, protected ApiFixture {
   std::string proof() {
     const std::string lines{body_of(purge()).at("parts").at(0).at("lines").as_string()};
     return R"(,"archived":")" + tls::sha256_hex(lines) + '"';
-  }
-  http::Response shrink() {
-    return ask(http::Method::post, "/v1/adapters/wms/shrink", R"({"after_seconds":60})");
   }
 
   const std::string note = "/v1/collections/notes/records/a";
@@ -38,13 +34,6 @@ TEST_F(PurgeRouteTest, OnlyTheArchivedVersionIsDeleted) {
   EXPECT_EQ(ask(http::Method::get, note).status, 200);
   EXPECT_EQ(purge(proof()).status, 200);
   EXPECT_EQ(ask(http::Method::get, note).status, 404);
-}
-
-TEST_F(PurgeRouteTest, RemovingDataNeedsClusterVersion4) {
-  backend.cluster_view.cluster_version = 3;
-  for (const auto& response :
-       {purge(), shrink(), ask(http::Method::post, "/v1/erase", R"({"text":"somebody"})")})
-    EXPECT_THAT(text_of(response, "detail"), testing::HasSubstr("cluster version 4"));
 }
 
 }  // namespace

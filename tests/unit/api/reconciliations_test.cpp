@@ -26,7 +26,7 @@ TEST_F(ReconciliationsTest, TotalsAreShown) {
 
 TEST_F(ReconciliationsTest, OnlyARecentRunThatDecidedEverythingHasPassed) {
   integration::ReconciliationRow run;
-  run.adapter = "wms", run.name = "orders", run.every = "60000", run.equal = 1, run.passed = true;
+  run.adapter = "wms", run.name = "orders", run.every_ms = 60'000, run.equal = 1, run.passed = true;
   run.last_run = integration::time_text(clock.wall());
   const auto result = [this](const integration::ReconciliationRow& stored) {
     put_row(backend, hub::reconciliations, "wms/orders", to_value(stored));

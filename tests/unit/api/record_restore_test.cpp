@@ -39,6 +39,7 @@ TEST_F(RecordRestoreTest, ATimeBeforeTheHistoryIsNotTakenForAMissingRecord) {
   const std::string first = write("1"), second = write("2");
   clock.passed += std::chrono::hours{50};
   write("3");
+  backend.tick();  // A write expires only a few rows.
   ASSERT_NE(backend.state->counters().floor, 0U);
   EXPECT_EQ(problem_of(read_at(first)), "compacted");
   EXPECT_EQ(read_at(second).body.view(), "2");
@@ -46,8 +47,7 @@ TEST_F(RecordRestoreTest, ATimeBeforeTheHistoryIsNotTakenForAMissingRecord) {
 
 TEST_F(RecordRestoreTest, ATimeWithWrongClocksIsRefused) {
   const std::string first = write("1");
-  backend.cluster_view.clock.millis = sys::millis_of(clock.wall());
-  backend.cluster_view.clock.confirmed = false;
+  backend.cluster_view.clock.millis = sys::millis_of(clock.wall() - std::chrono::hours{1});
   EXPECT_EQ(problem_of(read_at(first)), "conflict");
 }
 

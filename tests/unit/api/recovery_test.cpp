@@ -83,6 +83,7 @@ TEST_F(RecoveryTest, TheLossIsWhatWasWrittenSinceTheLastSavedCommit) {
   EXPECT_THAT(exposure(), testing::StartsWith("failing"));
   clock.passed += std::chrono::hours{50};
   write_order();
+  backend.tick();  // A write expires only a few rows.
   EXPECT_EQ(exposure(), "failing null null") << "the unsaved commits can no longer be counted";
 }
 

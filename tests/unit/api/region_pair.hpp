@@ -10,7 +10,7 @@ namespace mainstay::api {
 class RegionPair {
  public:
   RegionPair(FakeBackend& backend, ManualClock& clock) : backend_{backend}, clock_{clock} {
-    backend_.cluster_view.cluster_version = record::regions_version;
+    south.options.version = south.newest = backend_.cluster_view.cluster_version;
     backend_.declare("drafts", R"({"conflict":"keep_both"})");
     backend_.declare("counters", R"({"conflict":"home_region"})");
     in_north(record::pair_regions("north", "south"));
@@ -31,7 +31,9 @@ class RegionPair {
   // Replicates the pending changes in both directions.
   void exchange() {
     for (int round = 0; round < 3; ++round) {
-      const record::RegionFacts north{to_string(backend_.cluster_view.cluster), 3, 3, south.now};
+      const ClusterView& own = backend_.cluster_view;
+      const record::RegionFacts north{to_string(own.cluster), own.cluster_version,
+                                      own.cluster_version, south.now};
       south.must(
           merge_page(make_page(*backend_.state, north, {south.pairing().position, {}}).value()));
       const record::Revision position = record::read_pairing(*backend_.state).position;

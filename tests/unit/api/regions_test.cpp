@@ -10,14 +10,10 @@ class RegionsTest : public testing::Test, protected ApiFixture {
   RegionPair pair{backend, clock};
 };
 
-TEST(UnpairedCluster, IsPairedOnlyFromClusterVersionThreeOn) {
+TEST(UnpairedCluster, IsPairedWithTheGivenLease) {
   ApiFixture node;
   EXPECT_EQ(node.ask(Method::get, "/v1/region").body.view(), R"({"paired":false,"problems":[]})");
   const std::string body = R"({"peer":"south","this":"north","lease_ms":20000})";
-  EXPECT_EQ(ApiFixture::text_of(node.ask(Method::post, "/v1/region/peer", body), "reason"),
-            "cluster_version");
-  EXPECT_THAT(node.backend.commands, testing::IsEmpty());
-  node.backend.cluster_view.cluster_version = record::regions_version;
   EXPECT_EQ(node.ask(Method::post, "/v1/region/peer", body).status, 200);
   EXPECT_EQ(record::read_pairing(*node.backend.state).times.silence_ms, 40'000U);
 }
@@ -126,11 +122,9 @@ TEST_F(RegionsTest, AFeedPositionOfThePeerAsksForAReload) {
   EXPECT_EQ(ask(Method::get, "/v1/changes?after=99999").status, 400);
 }
 
-TEST_F(RegionsTest, AFenceAfterATakeOverSucceedsOnlyIfADuplicateWouldBeReported) {
+TEST_F(RegionsTest, AFenceAfterATakeOverSucceeds) {
   pair.pass(Millis{30'000});
   pair.in_north(record::take_over());
-  EXPECT_EQ(problem_of(ask(Method::post, "/v1/operations/op-1/fence")), "wrong_region");
-  backend.cluster_view.cluster_version = record::newest_version();
   EXPECT_EQ(text_of(ask(Method::post, "/v1/operations/op-1/fence"), "state"), "fenced");
 }
 

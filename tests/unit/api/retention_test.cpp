@@ -9,8 +9,6 @@ namespace {
 
 class RetentionRouteTest : public testing::Test, protected ApiFixture {
  protected:
-  RetentionRouteTest() { backend.cluster_view.cluster_version = record::retention_setting_version; }
-
   http::Response set(const std::string& body, const Fields& fields = {}) {
     return ask(http::Method::put, "/v1/cluster/retention", body, fields);
   }
@@ -37,12 +35,10 @@ TEST_F(RetentionRouteTest, ALateRetryDoesNotUndoANewerSetting) {
   EXPECT_EQ(hours(), 96U);
 }
 
-TEST_F(RetentionRouteTest, BadValuesAndOldClusterVersionsAreRejected) {
+TEST_F(RetentionRouteTest, BadValuesAreRejected) {
   for (const std::string value : {"1", "721", "2.5", "-4", "\"12\"", "null"})
     EXPECT_EQ(set(R"({"accept_loss":true,"window_hours":)" + value + "}").status, 400) << value;
   EXPECT_EQ(set("{}").status, 400);
-  backend.cluster_view.cluster_version = 2;
-  EXPECT_THAT(set(R"({"window_hours":72})").body.view(), testing::HasSubstr("cluster version 3"));
   EXPECT_THAT(backend.commands, testing::IsEmpty());
 }
 

@@ -64,8 +64,7 @@ class TraceActorsTest : public FlowFixture {
   }
   void route() {
     actor::Following following{"gate", {{"orders", "/customer", "check", ""}}};
-    while (auto command =
-               following.next(*backend.state, true, record::newest_version()).value().command)
+    while (auto command = following.next(*backend.state, true).value().command)
       commit(*std::move(command));
   }
   Row first(Lane lane) {
@@ -160,7 +159,6 @@ TEST_F(TraceActorsTest, AChangeThatTheActorKeepsIsUnknownUntilItIsPassedOn) {
 }
 
 TEST_F(TraceActorsTest, AnotherTurnReleasesAHeldOrder) {
-  backend.cluster_view.cluster_version = record::authors_version;
   order();
   route();
   turn();

@@ -1,4 +1,4 @@
-// Test data for the upgrade API: three nodes that run release 0.5.1 and have release 0.5.2
+// Test data for the upgrade API: three nodes that run release 0.9.0 and have release 0.9.1
 // installed.
 #pragma once
 
@@ -13,8 +13,8 @@ inline void fill_upgrade(FakeBackend& backend) {
     backend.cluster_view.members.emplace_back().id = NodeId{node};
     put_row(backend, upgrade::rows, upgrade::node_key(node),
             to_value(upgrade::Host{.node = node,
-                                   .release = "0.5.1",
-                                   .installed = {"0.5.1", "0.5.2"},
+                                   .release = "0.9.0",
+                                   .installed = {"0.9.0", "0.9.1"},
                                    .ready_since = 1'700'000'000'000}));
   }
   backend.cluster_view.leader = NodeId{1};
@@ -25,8 +25,8 @@ inline void fill_upgrade(FakeBackend& backend) {
 inline void open_upgrade(FakeBackend& backend) {
   upgrade::Plan plan;
   plan.number = plan.since = 1'700'000'000'000;
-  plan.from = "0.5.1";
-  plan.to = "0.5.2";
+  plan.from = "0.9.0";
+  plan.to = "0.9.1";
   plan.state = upgrade::State::soaking;
   plan.order = {2, 3, 1};
   plan.moved = 3;

@@ -32,9 +32,14 @@ class IncrementTest : public BackupTest {
                SetWriter::create(storage_, about(entry), {key_.recipient()}, file("digest")));
     return write(*writer, state);
   }
+  Result<std::unique_ptr<SetWriter>> begin_increment(const Manifest& about,
+                                                     std::vector<Recipient> recipients) {
+    TRY_ASSIGN(auto full, SetWriter::find_full(storage_, file("digest")));
+    return SetWriter::begin(storage_, about, std::move(recipients),
+                            {file("digest"), std::move(full), {}});
+  }
   Result<Manifest> write_increment(const State& state, const Manifest& about) {
-    TRY_ASSIGN(const auto writer,
-               SetWriter::create_increment(storage_, about, {key_.recipient()}, file("digest")));
+    TRY_ASSIGN(const auto writer, begin_increment(about, {key_.recipient()}));
     return write(*writer, state);
   }
 
@@ -113,8 +118,7 @@ TEST_F(IncrementTest, IsAFullSetWhereNoDigestFits) {
   std::filesystem::remove_all(directory_.path() / SetName::of(about(5)).folder());
   EXPECT_TRUE(is_full(about(9))) << "its full set was deleted";
   const SecretKey second = SecretKey::generate();
-  const auto writer = SetWriter::create_increment(
-      storage_, about(10), {key_.recipient(), second.recipient()}, file("digest"));
+  const auto writer = begin_increment(about(10), {key_.recipient(), second.recipient()});
   EXPECT_FALSE(writer.value()->manifest().full) << "the second key could not open the full set";
 }
 

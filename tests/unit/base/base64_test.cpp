@@ -19,5 +19,11 @@ TEST(Base64, GoesBothWays) {
   }
 }
 
+TEST(Base64, UsesTheUrlAlphabetWithoutPadding) {
+  EXPECT_EQ(base64_url("\xfb\xff"), "-_8");
+  EXPECT_EQ(bytes_of_base64_url("-_8"), "\xfb\xff");
+  EXPECT_EQ(bytes_of_base64_url("Zm9v.Zm9v"), "foo");
+}
+
 }  // namespace
 }  // namespace mainstay

@@ -57,8 +57,6 @@ TEST(SafeStopTest, WithoutAReportTheAnswerIsNo) {
   EXPECT_FALSE(can_stop_safely(view, NodeId{3}).ok()) << "a follower knows only about itself";
   view.voters = view.voters_taking_part = 0;
   EXPECT_EQ(can_stop_safely(view, NodeId{2}).reason, StopSafetyReason::no_leader);
-  view.members[0].release = "0.5.1";
-  EXPECT_EQ(can_stop_safely(view, NodeId{2}).reason, StopSafetyReason::old_leader);
   EXPECT_FALSE(can_stop_safely(view, NodeId{2}).ok());
 }
 

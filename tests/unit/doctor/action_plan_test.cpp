@@ -49,8 +49,6 @@ TEST_F(ActionPlanTest, Drain) {
   EXPECT_EQ(outcome(Kind::drain, 3), "state-unknown work-moves");
   change_report(reports, 1, [](cluster::NodeReport& own) { own.checks[0].ok = false; });
   EXPECT_EQ(outcome(Kind::drain, 2), "no-other-ready-node unsafe-to-stop");
-  run_old_release(3);
-  EXPECT_EQ(outcome(Kind::end_drain, 3), "conflict");
 }
 
 TEST_F(ActionPlanTest, Transfer) {

@@ -96,12 +96,10 @@ TEST_F(DiagnosisTest, AnIsolatedNodeSeesNoQuorum) {
   EXPECT_EQ(diagnosis().verdict(), Verdict::critical);
 }
 
-TEST_F(DiagnosisTest, NodesOfAnOldReleaseAreUncheckedButNotDown) {
-  run_old_release(1);
-  run_old_release(3);
+TEST_F(DiagnosisTest, DifferentReleasesAreListed) {
+  change_report(reports, 3, [](cluster::NodeReport& own) { own.view.release = "0.9.0"; });
   EXPECT_THAT(codes_of(diagnosis().problems), ElementsAre("version-mix"));
-  EXPECT_EQ(at("/findings/0/params/releases"), R"(["0.5.1","0.6.0"])");
-  EXPECT_EQ(diagnosis().unchecked.size(), 2U);
+  EXPECT_EQ(at("/findings/0/params/releases"), R"(["0.10.0","0.9.0"])");
 }
 
 TEST_F(DiagnosisTest, FindingsSurviveTheirJson) {

@@ -34,9 +34,6 @@ class SurveyFixture : public ::testing::Test {
       --leader.view.voters_taking_part;
     });
   }
-  void run_old_release(std::uint64_t id) {
-    reports[NodeId{id}] = {true, false, "0.5.1", {}, {}, {}};
-  }
 
   MonotonicTime now = MonotonicTime{} + Millis{100'000};
   cluster::NodeReports reports = healthy_reports(now);

@@ -26,8 +26,6 @@ TEST_F(SurveyTest, ANodeWithoutALinkIsUnknownAtOnce) {
   EXPECT_EQ(survey().nodes[2].unknown, UnknownReason::no_link);
   reports.erase(NodeId{3});
   EXPECT_EQ(survey().nodes[2].unknown, UnknownReason::no_link);
-  run_old_release(3);
-  EXPECT_EQ(survey().nodes[2].unknown, UnknownReason::old_release);
 }
 
 TEST_F(SurveyTest, LagComesFromOneReport) {
@@ -41,13 +39,10 @@ TEST_F(SurveyTest, LagComesFromOneReport) {
   EXPECT_EQ(lag(), std::nullopt);
 }
 
-TEST_F(SurveyTest, UnderAnOldLeaderNoOtherNodeIsSaidToBeSafeToStop) {
+TEST_F(SurveyTest, OnlyTheLeadersReportShowsThatAnotherNodeIsSafeToStop) {
   EXPECT_TRUE(survey().can_stop(survey().nodes[2]).ok());
-  run_old_release(1);
-  run_old_release(3);
-  change_report(reports, 2,
-                [](cluster::NodeReport& own) { own.view.members[0].release = "0.5.1"; });
-  EXPECT_EQ(survey().can_stop(survey().nodes[2]).reason, cluster::StopSafetyReason::old_leader);
+  reports[NodeId{1}].linked = reports[NodeId{3}].linked = false;
+  EXPECT_FALSE(survey().can_stop(survey().nodes[2]).ok());
 }
 
 TEST_F(SurveyTest, ALeaderOfAnEarlierTermDoesNotCount) {

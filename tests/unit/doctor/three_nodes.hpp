@@ -21,7 +21,7 @@ inline cluster::NodeReport healthy_report(std::uint64_t id) {
   view.term = 3;
   view.commit = view.applied = 1000;
   view.voters = view.voters_taking_part = 3;
-  view.release = "0.6.0";
+  view.release = "0.10.0";
   view.actors = {{"replica", "running", 0, ""}, {"low-stock", "running", 0, ""}};
   for (std::uint64_t other = 1; other <= 3; ++other) {
     cluster::MemberView& member = view.members.emplace_back();
@@ -42,7 +42,11 @@ inline cluster::NodeReports healthy_reports(MonotonicTime now) {
   cluster::NodeReports reports;
   for (std::uint64_t id = 1; id <= 3; ++id) {
     const auto report = std::make_shared<const cluster::NodeReport>(healthy_report(id));
-    reports[NodeId{id}] = {true, true, "0.6.0", report, now, report};
+    cluster::Heard& heard = reports[NodeId{id}];
+    heard.linked = true;
+    heard.release = report->view.release;
+    heard.latest = heard.earlier = report;
+    heard.received = now;
   }
   return reports;
 }

@@ -3,7 +3,6 @@
 #include <map>
 
 #include "runtime/base/random.hpp"
-#include "runtime/region/replicator.hpp"
 #include "runtime/wire/codec.hpp"
 #include "tests/unit/record/two_regions.hpp"
 
@@ -112,14 +111,6 @@ TEST_F(AuthorInRegions, ARegionOfVersionThreeNeitherSendsNorMergesThem) {
   const Outcome late = south.run(merge_page(page));
   EXPECT_EQ(late.refused, Errc::wrong_version);
   EXPECT_EQ(late.detail, "the page of the other region has a newer format. Upgrade this region");
-
-  const Pairing pairing = south.pairing();
-  const RegionFacts facts = south.facts();
-  const region::Moment moment{south.state, pairing, facts, {}};
-  region::Replicator replicator{1};
-  replicator.on_page(replicator.next_fetch(moment).value().ticket, Bytes{encode_page(page)});
-  south.must(replicator.next_merge(moment).value());
-  EXPECT_EQ(name_in(south.state.find_record("orders", "a")), "");
 }
 
 }  // namespace

@@ -74,10 +74,12 @@ inline constexpr std::uint64_t retention = 1000;
 struct Replica {
   MemoryState state;
   Declarations declarations;
-  ApplyOptions options{retention};
+  // Every log begins at version 1. A test of later rules sets its own version.
+  ApplyOptions options{.window_ms = retention, .version = 1};
 
   std::vector<Outcome> entry(std::uint64_t wall_millis, std::vector<Command> commands) {
-    const LogBatch batch{wall_millis, {{NodeId{1}, BootId{2}, 3, std::move(commands)}}};
+    const auto version = static_cast<std::uint16_t>(options.version);
+    const LogBatch batch{wall_millis, {{NodeId{1}, BootId{2}, 3, std::move(commands), version}}};
     const std::uint64_t index = state.counters().applied_index + 1;
     return apply(state, declarations, index, 1, batch, options).at(0).outcomes;
   }

@@ -119,14 +119,13 @@ TEST_F(RetentionWindowTest, ABacklogLeavesInSmallStepsAndAsksForMoreEntries) {
 }
 
 TEST_F(RetentionWindowTest, TheWayDownLeadsThroughTheDefaultWindow) {
-  EXPECT_TRUE(check_retention_allows(state, 2));
+  EXPECT_TRUE(retention_allows(state, 2));
   set(2);
   run(put("rejected", "A", "2", version_is(9)));
-  EXPECT_TRUE(check_retention_allows(state, 3));
-  EXPECT_THAT(check_retention_allows(state, 2).error().message,
-              testing::HasSubstr("mainstay retention set 48h"));
+  EXPECT_TRUE(retention_allows(state, 3));
+  EXPECT_FALSE(retention_allows(state, 2));
   set(48);
-  EXPECT_TRUE(check_retention_allows(state, 2));
+  EXPECT_TRUE(retention_allows(state, 2));
   options.version = 2;
   EXPECT_TRUE(set(2).refused) << "as in release 0.5.1";
   go_to_hour(47);

@@ -8,22 +8,6 @@
 namespace mainstay::record {
 namespace {
 
-TEST(RecordRowsTest, TheFirstWrongMemberIsNamed) {
-  const json::Value row = json::parse(R"({"name":7,"count":"x"})").value();
-  RowReader in{row, "a row"};
-  EXPECT_EQ(in.text("name"), "");
-  EXPECT_EQ(in.number("count"), 0u);
-  EXPECT_EQ(in.number("absent"), 0u);
-  EXPECT_EQ(in.result(1).error().message, "a row needs 'name': a string");
-  EXPECT_EQ(in.result(1).error().code, Errc::corrupt);
-}
-
-TEST(RecordRowsTest, AnOverflowIsNotZero) {
-  const json::Value row = json::parse(R"({"count":18446744073709551616})").value();
-  RowReader in{row, "a row"};
-  EXPECT_FALSE(in.result(in.number("count")));
-}
-
 TEST(RecordRowsTest, AGuardedPutNeedsTheRecordAsItWasSeen) {
   MemoryState state;
   const json::Value value = json::parse(R"({"a":1})").value();

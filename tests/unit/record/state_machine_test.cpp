@@ -260,9 +260,11 @@ TEST(StateMachine, EntryWithoutCommandsMovesTheIndexOnly) {
 
 TEST(StateMachine, OutcomesGoBackToTheBatchTheyCameFrom) {
   Plain replica;
-  const LogBatch entry{10,
-                       {{NodeId{1}, BootId{11}, 5, {put("a", "k", "1"), put("b", "k", "2")}},
-                        {NodeId{2}, BootId{22}, 6, {put("c", "k", "3")}}}};
+  const auto version = static_cast<std::uint16_t>(newest_version());
+  const LogBatch entry{
+      10,
+      {{NodeId{1}, BootId{11}, 5, {put("a", "k", "1"), put("b", "k", "2")}, version},
+       {NodeId{2}, BootId{22}, 6, {put("c", "k", "3")}, version}}};
   const auto results = apply(replica.state, replica.declarations, 2, 1, entry, {retention});
   ASSERT_EQ(results.size(), 2u);
   EXPECT_EQ(results[0].origin, NodeId{1});

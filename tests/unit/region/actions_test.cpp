@@ -16,12 +16,11 @@ std::string refusal_text(const Plan& plan) {
   return plan.refusal ? plan.refusal->error.message : "";
 }
 
-TEST_F(ActionsTest, AddingNeedsVersionThreeAndWarnsOfAMissingService) {
+TEST_F(ActionsTest, AddingWarnsOfAMissingService) {
   const record::MemoryState fresh;
-  EXPECT_EQ(reason_of(plan_add(fresh, north.now, {"a", "b"}, 2)), "cluster_version");
-  EXPECT_EQ(reason_of(plan_add(fresh, north.now, {"a", "a"}, 3)), "invalid");
-  EXPECT_EQ(reason_of(plan_add(north.state, north.now, {"a", "b"}, 3)), "already_paired");
-  const Plan plan = plan_add(fresh, north.now, {"a", "b"}, 3);
+  EXPECT_EQ(reason_of(plan_add(fresh, north.now, {"a", "a"})), "invalid");
+  EXPECT_EQ(reason_of(plan_add(north.state, north.now, {"a", "b"})), "already_paired");
+  const Plan plan = plan_add(fresh, north.now, {"a", "b"});
   EXPECT_EQ(reason_of(plan), "");
   EXPECT_THAT(codes_of(plan.warnings), ElementsAre("no_link_service"));
   EXPECT_EQ(reason_of(plan_hand_over(fresh, north.now, false)), "not_paired");

@@ -95,14 +95,12 @@ struct PairTimesTest : LinkedRegions {
   void pair_anew() {
     finalize();
     north.must(record::remove_region());
-    carry_out(north, plan_add(north.state, north.now, {"north", "south", {}, true},
-                              north.options.version));
+    carry_out(north, plan_add(north.state, north.now, {"north", "south", {}, true}));
     join(south, north, "south");
     exchange();
   }
   Plan plan(const TestRegion& region, std::uint64_t lease) const {
-    return plan_times(region.state, region.now, {lease * second, 2 * lease * second},
-                      region.options.version);
+    return plan_times(region.state, region.now, {lease * second, 2 * lease * second});
   }
   // Returns north's lease and silence times, followed by south's, in seconds. The silence time is
   // how long a region must get no contact from its peer before it may take over.
@@ -162,11 +160,7 @@ TEST_F(PairTimesTest, AChangeThatLosesAgainstATakeOverIsUndone) {
   EXPECT_THAT(times(), testing::ElementsAre(15, 30, 15, 30));
 }
 
-TEST_F(PairTimesTest, OnlyThePrimaryOfTwoNewRegionsChangesTheTimes) {
-  EXPECT_EQ(north.refusal(plan(north, 7).change), Errc::unsupported);
-  north.options.version = record::region_times_version;
-  EXPECT_EQ(plan(north, 7).refusal.value().reason, "cluster_version");
-  finalize();
+TEST_F(PairTimesTest, OnlyThePrimaryChangesTheTimes) {
   EXPECT_EQ(plan(south, 7).refusal.value().reason, "not_holder");
 }
 

@@ -80,6 +80,43 @@ TEST_F(LinkTest, ARemovedPairingStopsTheOtherRegionsLink) {
   EXPECT_EQ(at_south.link_cause(), Cause::wrong_peer);
 }
 
+// Both regions ran an old release at cluster version 3, and have writes that the other one lacks.
+// North gets this release an hour before south.
+TEST_F(LinkTest, AnOldPairLosesNothingIfItsRegionsReachTheFloorAtDifferentTimes) {
+  for (TestRegion* region : {&north, &south})
+    region->options.version = region->newest = record::regions_version;
+  exchange();
+  north.must(writing("orders", "n-old", "1"));
+  south.must(writing("orders", "s-old", "2"));
+  const auto upgrade_site = [](Site& site) {
+    site.records.options.version = record::version_floor;
+    site.records.newest = record::newest_version();
+    site.restart(false);
+  };
+  upgrade_site(at_north);
+  north.must(writing("orders", "n-new", "3"));
+  run(5);
+  wait(hour);
+  south.must(writing("orders", "s-late", "4"));
+  run(5);
+  EXPECT_EQ(at_north.status().link, LinkState::stopped);
+  EXPECT_EQ(at_north.link_cause(), Cause::cluster_version);
+  EXPECT_THAT(at_north.status().link_fault.value().detail,
+              testing::StartsWith("it has cluster version 3, but this release needs version 5"));
+  EXPECT_FALSE(has_record(north, "orders", "s-old") || has_record(south, "orders", "n-old"));
+  EXPECT_TRUE(plan_hand_over(north.state, north.now, false).refusal);
+
+  upgrade_site(at_south);
+  run(20);
+  for (const Site* site : {&at_north, &at_south}) {
+    EXPECT_EQ(site->status().link, LinkState::up);
+    for (const char* key : {"n-old", "s-old", "n-new", "s-late"})
+      EXPECT_TRUE(has_record(site->records, "orders", key)) << key;
+    EXPECT_THAT(site->records.conflicts(), testing::IsEmpty());
+  }
+  EXPECT_TRUE(at_north.acts());
+}
+
 TEST_F(LinkTest, ConflictsThatNeedNoDecisionExpire) {
   north.must(writing("orders", "k", "1"));
   south.must(writing("orders", "k", "2"));

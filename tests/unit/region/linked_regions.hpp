@@ -2,6 +2,7 @@
 // time. Every call and commit completes within the tick in which it starts.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <optional>
 
@@ -20,6 +21,14 @@ using record::writing;
 class LinkedRegions : public record::TwoRegions {
  protected:
   static constexpr std::uint64_t tick_ms = 250;
+
+  // A link runs only at the floor or above.
+  LinkedRegions() {
+    for (TestRegion* region : {&north, &south}) {
+      region->options.version = std::max(region->options.version, record::version_floor);
+      region->newest = std::max(region->newest, record::version_floor);
+    }
+  }
 
   // One region's replication service, with flags that simulate failures.
   struct Site {

@@ -163,9 +163,11 @@ TEST_F(ReceiverTest, DefinitionsOfDeadNodesAndOfTheBackupDoNotCount) {
   EXPECT_THAT(duties_of(south.state), ElementsAre());
 }
 
-TEST_F(ReceiverTest, APeerOfAnOlderReleaseGetsTheHomesWithAWarning) {
-  north.options.version = south.options.version = south.newest = record::regions_version;
+TEST_F(ReceiverTest, APeerThatHasNotReportedItsDutiesGetsTheHomesWithAWarning) {
   define(north, placement::adapters, "file");
+  Report report = read_report(north.state, north.pairing());
+  report.peer_duties.reset();
+  north.must(record::single(put_report(north.pairing(), report)));
   EXPECT_FALSE(hand_over().refusal);
   EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre("peer_unchecked"));
 }
@@ -178,14 +180,14 @@ TEST_F(ReceiverTest, AnotherExchangeDirectoryIsAWarning) {
   EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre("directory_differs"));
 }
 
-TEST_F(ReceiverTest, ADowngradedPeerIgnoresTheReplicatedPositionOfAFollower) {
-  for (const char* rows : {"hub-mail-tally", "hub-service-positions", "hub-follows"})
+TEST_F(ReceiverTest, AFollowerWithoutAReplicatedPositionIsAWarning) {
+  for (const char* rows : {"hub-mail-tally", "hub-service-positions"})
     put_row(north, rows, "tally", json::Value::object());
   run(5);
-  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre());
-  north.options.version = south.options.version = south.newest = duties_version;
+  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre("follower_repeats"));
+  put_row(north, "hub-follows", "tally", json::Value::object());
   run(5);
-  EXPECT_EQ(hand_over().refusal.value().reason, "follower_repeats");
+  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre());
 }
 
 TEST_F(ReceiverTest, NoHomeGoesToAPeerThatHasJustFailed) {

@@ -15,9 +15,9 @@ TEST(DriverSpaceTest, AnIdleLeaderRecordsOnlyTheTimeThatItHasSeenPass) {
     node.driver->run(millis, {.steady_since = since, .confirmed = confirmed});
     return node.driver->core().status().last > last;
   };
-  node.driver->set_version(3);
+  node.driver->set_version(record::version_floor - 1);
   EXPECT_FALSE(appends_at(2 * idle, 1, true));
-  node.driver->set_version(4);
+  node.driver->set_version(record::version_floor);
   EXPECT_FALSE(appends_at(2 * idle, 1, false));
   EXPECT_FALSE(appends_at(2 * idle, idle + 1, true));
   EXPECT_TRUE(appends_at(2 * idle, idle, true));
@@ -31,7 +31,7 @@ TEST(DriverSpaceTest, OverdueRowsGetEveryIdleTickAndEveryFourthBusyOne) {
   TestNode node{1, members_of(1)};
   node.work_left = true;
   node.elect();
-  node.driver->set_version(4);
+  node.driver->set_version(record::version_floor);
   const auto before = node.checks();
   node.run_ticks(41);
   EXPECT_EQ(node.checks() - before, 41);

@@ -34,7 +34,7 @@ class MajorityClockTest : public testing::Test {
 
   MajorityClock clock{NodeId{1}};
   std::vector<NodeId> voters{NodeId{1}, NodeId{2}, NodeId{3}};
-  StoredTime stored{.survives_jumps = true};
+  StoredTime stored;
   MonotonicTime now{1h};
   std::uint64_t term = 1;
 };
@@ -104,62 +104,20 @@ TEST_F(MajorityClockTest, AJumpOfMostClocksIsFollowedAndShownUntilAReset) {
   EXPECT_EQ(clock.status(now).jump_ms, 0);
 }
 
-TEST_F(MajorityClockTest, BeforeVersionThreeAJumpIsNotFollowed) {
-  stored.survives_jumps = false;
-  tick(0ms, 0ms, 0ms);
-  tick(year, year, year);
-  EXPECT_EQ(entry().wall_millis, millis());
-  EXPECT_FALSE(clock.status(now).confirmed);
-  EXPECT_EQ(clock.status(now).jump_ms, year.count());
-}
-
-TEST_F(MajorityClockTest, BeforeVersionThreeAStartWithClocksFarAheadAdvancesTheTimeByAnHour) {
-  stored = {.millis = millis()};
-  tick(year, year, year);
-  clock.set_leading(true);
-  tick(year, year, year);
-  EXPECT_EQ(entry().wall_millis, millis(1h - 1s));
-  EXPECT_FALSE(entry().proof.confirmed);
-  EXPECT_GT(clock.held_back(), year - 2h);
-  stored.millis = entry().wall_millis;
-  tick(year, year, year);
-  EXPECT_LT(entry().wall_millis, millis(1h + 1min)) << "a write does not add another hour";
-  stored.survives_jumps = true;
-  tick(year, year, year);
-  EXPECT_EQ(entry().wall_millis, millis(year));
-  EXPECT_EQ(entry().proof.steady_since, millis(year)) << "the skipped time delays expiry";
-  EXPECT_EQ(entry().proof.jumped_to, millis(year));
-}
-
-TEST_F(MajorityClockTest, BeforeVersionThreeALongStopIsNotReportedAsWrongClocks) {
+// The state machine then keeps the rows of the skipped time, also in a cluster that was just raised
+// to the floor.
+TEST_F(MajorityClockTest, TheFirstEntryAfterALongStopShowsThatNoLeaderSawTheTimePass) {
   stored = {.millis = millis(-72h)};
   tick(0ms, 0ms, 0ms);
-  clock.set_leading(true);
-  for (const bool is_raised : {false, true}) {
-    stored.survives_jumps = is_raised;
-    tick(0ms, 0ms, 0ms);
-    EXPECT_EQ(entry().wall_millis == millis(), is_raised);
-    EXPECT_EQ(clock.status(now).millis, millis());
-    EXPECT_TRUE(clock.status(now).confirmed);
-    EXPECT_EQ(clock.status(now).jump_ms, 0);
-  }
-}
-
-TEST_F(MajorityClockTest, BeforeVersionThreeAShortStopOrAnIdlePeriodLimitsNothing) {
-  stored = {.millis = millis(-50min)};
-  tick(0ms, 0ms, 0ms);
-  clock.set_leading(true);
-  for (const Millis idle : {Millis{0}, Millis{72h}}) {
-    now += idle;
-    tick(0ms, 0ms, 0ms);
-    EXPECT_EQ(entry().wall_millis, millis());
-    EXPECT_TRUE(entry().proof.confirmed);
-  }
+  EXPECT_EQ(entry().wall_millis, millis());
+  EXPECT_EQ(entry().proof.steady_since, millis());
+  EXPECT_TRUE(clock.status(now).confirmed);
+  EXPECT_EQ(clock.status(now).jump_ms, 0);
 }
 
 TEST_F(MajorityClockTest, ClocksThatReturnIntoASkippedSpanUndoTheJump) {
   voters = {NodeId{1}};
-  stored = {millis(year), millis(), millis(year), 0, true};
+  stored = {millis(year), millis(), millis(year), 0};
   tick(0ms, {}, {});
   EXPECT_TRUE(entry().proof.undoes_jump);
   tick(-1h, {}, {});

@@ -19,9 +19,6 @@ TEST(ReachTest, CountsTheVotersThatWereHeardRecently) {
   EXPECT_EQ(reach.voters(membership, NodeId{1}), 2);
   reach.lost(NodeId{2});
   EXPECT_EQ(reach.voters(membership, NodeId{1}), 1);
-  reach.heard(NodeId{3}, true);
-  reach.tick(5'000 / limits::tick_ms);
-  EXPECT_EQ(reach.voters(membership, NodeId{1}), 2) << "release 0.5 reports less often";
 }
 
 }  // namespace

@@ -342,7 +342,7 @@ TEST_F(PendingOperationsTest, OldestTellsWhoWaitsLongest) {
   EXPECT_EQ(operations.oldest(at(50)), at(10));
 }
 
-TEST_F(PendingOperationsTest, AStatusRowThatAnOlderLeaderRefusesDoesNotHoldUpDeletions) {
+TEST_F(PendingOperationsTest, AStatusRowAndADeletionAreSentAgainWithoutTheWriteThatNeedsSpace) {
   std::optional<Errc> refusal;
   operations.add(
       record::single({record::ActionKind::put, "hub-backups", "k", {}}), at(0), at(10'000),
@@ -351,9 +351,9 @@ TEST_F(PendingOperationsTest, AStatusRowThatAnOlderLeaderRefusesDoesNotHoldUpDel
   add("put");
   operations.refused(operations.next_batch(at(0))->sequence, Errc::storage_full, at(1));
   EXPECT_FALSE(refusal) << "the put explains the refusal";
-  operations.refused(operations.next_batch(at(20))->sequence, Errc::storage_full, at(21));
-  EXPECT_EQ(refusal, Errc::storage_full);
-  EXPECT_EQ(names(*operations.next_batch(at(60))), Names{"remove"});
+  EXPECT_EQ(operations.next_batch(at(20))->batch.commands.size(), 2U);
+  operations.expire(at(10'000));
+  EXPECT_EQ(refusal, Errc::outcome_unknown);
 }
 
 }  // namespace

@@ -22,6 +22,7 @@ class HistoryOrderTest : public StoreTest {
     options_.apply.window_ms = window_ms;
     // The budget is small, so that some expired rows must wait for later entries.
     options_.apply.expire_rows_min = 3;
+    options_.apply.version = 1;  // The model keeps the layout of version 1.
     formed();
   }
 

@@ -224,7 +224,8 @@ TEST_F(PowerCutTest, EveryTableIsOfOneMoment) {
   record::Declarations declarations;
   for (const Entry& entry : entries) {
     record::apply(model, declarations, entry.index, entry.term,
-                  wire::decode_log_batch(entry.payload).value(), {limits::retention_window_ms});
+                  wire::decode_log_batch(entry.payload).value(),
+                  {.window_ms = limits::retention_window_ms, .version = 1});
     rows_after.push_back(rows_of(model));
   }
   EXPECT_GT(model.counters().floor, 0U) << "some of it has left the timeline again";

@@ -213,7 +213,7 @@ TEST_F(RecordStoreTest, EqualsTheModelOnARandomLog) {
   record::Declarations declarations;
   RandomCommands commands{11};
   std::uint64_t wall = 1'700'000'000'000;
-  const record::ApplyOptions apply_options{limits::retention_window_ms};
+  const record::ApplyOptions apply_options{.window_ms = limits::retention_window_ms, .version = 1};
   for (Index index = 1; index <= 400; ++index) {
     // Large time steps make many rows expire.
     wall += commands.random().between(0, 3ULL * 3600 * 1000);

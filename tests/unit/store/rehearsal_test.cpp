@@ -1,5 +1,6 @@
 #include "runtime/store/rehearsal.hpp"
 
+#include "runtime/wire/codec.hpp"
 #include "tests/next/form.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 
@@ -30,7 +31,7 @@ class RehearsalTest : public StoreTest {
   Result<record::Counters> rehearse_with(record::RecordForms forms) {
     StoreOptions later = options_;
     later.apply.forms = forms;
-    return rehearse(later, random_);
+    return rehearse(later, random_, 1);
   }
   bool has_copy() const { return std::filesystem::exists(options_.directory / "rehearsal"); }
 };
@@ -74,6 +75,22 @@ TEST_F(RehearsalTest, TheCopyGoesToTheNewestVersionAndBack) {
   const Staged staged = stage().value();
   EXPECT_EQ(rehearse_with(next::forms).value(), staged.end);
   EXPECT_EQ(records().version(), 1U);
+}
+
+TEST_F(RehearsalTest, AClusterBelowTheFloorMustBeFinalizedFirst) {
+  options_.apply.forms = record::known_forms();
+  reopen();
+  work(3);
+  ASSERT_TRUE(stage());
+  EXPECT_EQ(rehearse(options_, random_).error().message,
+            "the cluster has version 1, but this release needs version 5 or later. Run `mainstay "
+            "upgrade finalize`, and then start the upgrade again");
+  consensus::Entry change = noop(4, 1);
+  change.kind = consensus::EntryKind::version;
+  change.payload = Bytes{wire::encode(record::VersionChange{1, record::version_floor})};
+  run({change});
+  const Staged staged = stage().value();
+  EXPECT_EQ(rehearse(options_, random_).value(), staged.end);
 }
 
 TEST_F(RehearsalTest, AVersionWithoutAWayBackIsFound) {

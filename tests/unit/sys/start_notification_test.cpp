@@ -43,7 +43,6 @@ TEST(StartNotification, ALongNameIsAnErrorButAMissingOneIsNot) {
   EXPECT_THAT(result.error().message, ::testing::HasSubstr("too long"));
   ::unsetenv("NOTIFY_SOCKET");
   EXPECT_TRUE(notify_started());
-  EXPECT_TRUE(notify_started_when_listening(0));
 }
 
 }  // namespace

@@ -35,15 +35,6 @@ class ThreeVotersTest : public ToolTest {
     for (std::uint64_t other = 1; other <= 3; ++other)
       view(other).voters_taking_part = takes_part ? 3 : 2;
   }
-  // Makes the nodes report their status as nodes of release 0.5.x do.
-  void make_old() {
-    for (std::uint64_t id = 1; id <= 3; ++id) {
-      view(id).voters = view(id).voters_taking_part = 0;
-      view(id).boot = {};
-      view(id).members[0].release = "0.5.1";
-      view(1).members[id - 1].takes_part = false;
-    }
-  }
   Ran tool_while(const std::vector<std::string>& arguments, const std::function<void()>& pause) {
     return run_tool(arguments, {{"MAINSTAY_ENDPOINTS", node_.address()}}, "", false,
                     [&pause](Millis) { pause(); });

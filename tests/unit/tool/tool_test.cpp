@@ -20,7 +20,9 @@ TEST_F(ToolTest, PutsGetsAndDeletes) {
   EXPECT_EQ(put.out, "created orders/A/1: version 1, revision 3\n");
   EXPECT_EQ(tool({"get", "orders", "A/1"}).out, "{\"n\":1}\n");
   EXPECT_EQ(tool({"get", "orders", "A/1", "--json"}).out,
-            "{\"key\":\"A/1\",\"version\":1,\"revision\":3,\"value\":{\"n\":1}}\n");
+            R"({"key":"A/1","version":1,"revision":3,)"
+            R"("author":{"kind":"anonymous","name":"anybody"},"value":{"n":1}})"
+            "\n");
   EXPECT_EQ(tool({"put", "orders", "A/1", "-"}, "2").out,
             "replaced orders/A/1: version 2, revision 4\n");
   EXPECT_EQ(tool({"delete", "orders", "A/1"}).out, "deleted orders/A/1: version 3, revision 5\n");

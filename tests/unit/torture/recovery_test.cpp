@@ -41,10 +41,5 @@ TEST(Recovery, NeedsACurrentLeaderAndEveryResponse) {
   EXPECT_FALSE(Recovery{}.is_complete({json::Value{}, leader_at(9)}));
 }
 
-TEST(Recovery, JudgesAnEarlyReleaseByItsIndexes) {
-  EXPECT_FALSE(Recovery{}.is_complete({leader_at(9, "{}"), follower_at(8)}));
-  EXPECT_TRUE(Recovery{}.is_complete({leader_at(9, "{}"), follower_at(9)}));
-}
-
 }  // namespace
 }  // namespace mainstay::torture

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/restored.hpp"
 
@@ -11,7 +12,8 @@ namespace mainstay::upgrade {
 namespace {
 
 Answers page_of(std::string_view body) {
-  return answers_of(to_value(Answers{{"list", parts_of({"list", "/", "salt"}, "", body)}}));
+  return json::read<Answers>(
+      json::write(Answers{{"list", parts_of({"list", "/", "salt"}, "", body)}}));
 }
 
 Answers record_of(std::string_view etag, std::string_view body, const std::string& salt = "salt") {
@@ -78,16 +80,16 @@ TEST(Answers, AReadThatChangesMeanwhileIsLeftOutAndHidesNoOther) {
 }
 
 TEST(Answers, ShowNoNamesOfUsersAndDependOnTheSalt) {
-  EXPECT_EQ(json::to_text(to_value(page_of(two_records))).find("price"), std::string::npos);
+  EXPECT_EQ(json::to_text(json::write(page_of(two_records))).find("price"), std::string::npos);
   EXPECT_NE(record_of("", "7", "one"), record_of("", "7", "another"));
 }
 
 // During an upgrade, different releases compare these digests. A change to them would make every
 // upgrade roll back.
 TEST(Answers, AreComputedTheSameByEveryRelease) {
-  EXPECT_EQ(json::to_text(to_value(page_of(two_records))),
+  EXPECT_EQ(json::to_text(json::write(page_of(two_records))),
             R"({"list":{"/records/key":"cf4572b7898a650c","/records/value":"0bdddf554886c607"}})");
-  EXPECT_EQ(json::to_text(to_value(record_of("1", "[1]"))),
+  EXPECT_EQ(json::to_text(json::write(record_of("1", "[1]"))),
             R"({"record":{"/value":"5cd77dbac0802efb","ETag":"e8f3b39a2678c67c"}})");
   record::MemoryState state = timeline_of({5});
   state.put_record("orders", "A 1", {});

@@ -16,7 +16,7 @@ class InstalledReleases {
   InstalledReleases() {
     ::setenv(starter_variable, "/usr/bin/mainstayd", 1);
     ::setenv(releases_variable, (scratch.path() / "releases").c_str(), 1);
-    installation = Installation::of_process("0.5.1", scratch.path());
+    installation = Installation::of_process("0.9.1", scratch.path());
   }
   ~InstalledReleases() {
     ::unsetenv(starter_variable);
@@ -30,7 +30,7 @@ class InstalledReleases {
   }
 
   fixtures::TemporaryDirectory scratch;
-  // The installation as seen by a process of release 0.5.1.
+  // The installation as seen by a process of release 0.9.1.
   std::unique_ptr<Installation> installation;
 };
 

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/random.hpp"
 
 namespace mainstay::upgrade {
@@ -167,7 +168,8 @@ TEST(Judge, FindsALeak) {
 }
 
 TEST(Judge, JudgesNoMemoryThatARowDoesNotTell) {
-  const Window window = window_of(json::parse(R"({"number":7,"release":"0.5.1"})").value());
+  const Window window =
+      json::read<Window>(json::parse(R"({"number":7,"release":"0.5.1"})").value());
   EXPECT_EQ(window.memory_kib, 0U);
   auto node = healthy(0, windows_needed, "0.5.2"), other = healthy(0, 1000);
   for (std::vector<Window>* windows : {&node, &other})
@@ -179,7 +181,7 @@ TEST(Judge, JudgesNoMemoryThatARowDoesNotTell) {
 
 TEST(Judge, ReadsWindowsAsTheyWereWritten) {
   const Window window{7, "0.5.1", 300, 2'000, true, 45'000};
-  EXPECT_EQ(window_of(to_value(window)), window);
+  EXPECT_EQ(json::read<Window>(json::write(window)), window);
 }
 
 }  // namespace

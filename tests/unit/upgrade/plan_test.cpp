@@ -134,8 +134,6 @@ TEST_F(PlanTest, TheWaitForASnapshotIsShownAndLimited) {
   EXPECT_EQ(plan.why, "waiting for the snapshot that a rollback would need on node 2");
   EXPECT_FALSE(next(plan, facts, now));
   EXPECT_EQ(question_of(plan, now), "");
-  const Plan paused = steer(plan, Ask::pause, "ops", now).value();
-  EXPECT_TRUE(steer(paused, Ask::resume, "ops", now).value().compare);
   pass(Millis{3'600'000});
   EXPECT_EQ(question_of(plan, now), plan.why);
   pass(Millis{3'600'000});
@@ -221,6 +219,17 @@ TEST_F(PlanTest, TheWayToAnEarlyReleaseLeadsThroughZeroNine) {
       EXPECT_TRUE(refused.error().message.contains("`mainstay downgrade --to 0.9.0`")) << to;
     }
   }
+}
+
+TEST_F(PlanTest, TheWayFromAnEarlyReleaseLeadsThroughZeroNine) {
+  for (Host& one : facts.hosts) {
+    one.release = "0.8.0";
+    one.installed = {"0.8.0", "0.9.0", "0.10.0"};
+  }
+  EXPECT_TRUE(make_plan({"0.9.0", watch}, facts, 1));
+  EXPECT_EQ(make_plan({"0.10.0", watch}, facts, 1).error().message,
+            "release 0.10.0 cannot run beside release 0.8.0. First run `mainstay upgrade run --to "
+            "0.9.0`, and finalize that upgrade");
 }
 
 TEST_F(PlanTest, ADowngradeIsNotJudgedAndEndsByItself) {
@@ -509,9 +518,6 @@ TEST_F(PlanTest, IsRefusedWithTheReason) {
   EXPECT_EQ(refusal("0.5.1"), "all nodes run release 0.5.1 already");
   EXPECT_EQ(refusal("0.6.0"),
             "node 1 does not have release 0.6.0. Its installed releases are: 0.5.1, 0.5.2");
-  EXPECT_EQ(refusal("0.5.0"),
-            "release 0.5.0 does not support rolling upgrades. Switch each host to that release "
-            "manually, one host at a time");
   host(2).release = "0.5.0";
   EXPECT_EQ(refusal("0.5.2"),
             "the nodes run different releases, 0.5.1 and 0.5.0. Move all nodes to one of these "

@@ -65,28 +65,23 @@ TEST(Frame, ClockReportKeepsEveryField) {
   EXPECT_EQ(through_bytes(ClockReport{1'700'000'000'123}).wall_millis, 1'700'000'000'123u);
 }
 
-TEST(Frame, StatusReportsAndTheEndOfADrainAreOnlyForPeersThatShareStatus) {
+TEST(Frame, StatusReportsTheEndOfADrainAndTheirFlagsArriveWhole) {
   EXPECT_EQ(through_bytes(StatusReport{Bytes{"{}"}}).json.view(), "{}");
   AdminRequest request;
-  Hello peer;
-  EXPECT_TRUE(is_understood(request, through_bytes(peer)));
   request.kind = AdminRequest::Kind::end_drain;
   EXPECT_EQ(through_bytes(request).kind, request.kind);
-  for (const bool shares : {false, true}) {
-    peer.shares_status = shares;
-    EXPECT_EQ(is_understood(request, through_bytes(peer)), shares);
-    EXPECT_EQ(is_understood(StatusReport{}, through_bytes(peer)), shares);
-  }
+  Hello peer;
+  peer.shares_status = peer.routes_actors = true;
+  EXPECT_TRUE(through_bytes(peer).shares_status);
+  EXPECT_TRUE(through_bytes(peer).routes_actors);
 }
 
-TEST(Frame, ZonesKeepEveryFieldAndOnlyLabelledPeersAreIsolated) {
+TEST(Frame, ZonesKeepEveryField) {
   Hello hello;
   EXPECT_EQ(through_bytes(hello).priority, limits::node_priority_default);
-  hello.shares_status = true;
-  EXPECT_FALSE(is_understood(Isolate{}, through_bytes(hello)));
   hello.zone = "east";
   hello.priority = 0;
-  EXPECT_TRUE(is_understood(Isolate{}, through_bytes(hello)));
+  EXPECT_EQ(through_bytes(hello).zone, "east");
   EXPECT_EQ(through_bytes(hello).priority, 0);
   EXPECT_EQ(through_bytes(Isolate{60}).seconds, 60U);
   EXPECT_EQ(through_bytes(ClockReport{1, 2, 3}).sent_micros, 2U);

@@ -94,9 +94,9 @@ function Banner() {
   const { node } = identity;
   const { nodes } = useCluster();
   const online = useStore(connected);
-  // An old release has no console. A node that was down in the last report may be back if that report is out of date.
+  // A node that was down in the last report may be back if that report is out of date.
   const links = nodes.data?.nodes
-    .filter((other) => (online ? !other.unknown_reason : other.unknown_reason !== 'old_release'))
+    .filter((other) => !online || !other.unknown_reason)
     .filter((other) => !other.self && /^https?:\/\//.test(other.api_url ?? ''))
     .map((other) => <LinkButton key={other.id} small href={`${other.api_url ?? ''}/${location.hash}`}>{t.openNode(other.id)}</LinkButton>);
   if (!online) {

@@ -203,7 +203,7 @@ def balances(ledger: str, where: Mapping[str, str], *, by: Iterable[str] | None,
             raise TypeError(f"the dimension {name!r} needs a single value")
     own = {"by": ",".join(by) if by is not None else None, "after": after, "limit": limit,
            "level": _level(level)}
-    # Nodes before release 0.6.0 know only plain names, so the long form is used only where needed.
+    # A dimension that has the name of a parameter needs the long form.
     filters = {f"dimensions[{name}]" if name in own else name: value for name, value in where.items()}
     return _get(path("collections", ledger, "balances") + query({**own, **filters}), read, level)
 

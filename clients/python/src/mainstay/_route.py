@@ -81,7 +81,7 @@ class LeaderRoute:
                 return
             if node_id and leader:
                 self._addresses[address] = _Address(node_id)
-            elif status < 300:  # Release 0.5 sends neither header.
+            elif status < 300:  # A proxy may remove the headers.
                 known.node_id = None
                 known.avoid(now)
 

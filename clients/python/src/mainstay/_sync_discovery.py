@@ -41,11 +41,11 @@ class Discovery:
     def _is_paired(self, node: str, headers: Mapping[str, str]) -> bool:
         call = _calls.region(Level.LOCAL)
         response = self._ask(node, call.request, headers)
-        return response.status == 200 and call.read(response) is not None  # Release 0.5 has no such path.
+        return response.status == 200 and call.read(response) is not None
 
     def _ask(self, node: str, request: Request, headers: Mapping[str, str]) -> Response:
         seconds = self._policy.first_attempt
         response = self._transport.send(node, request, headers, seconds, min(seconds, self._policy.connect_timeout))
-        if response.status >= 400 and response.status != 404:
+        if response.status >= 400:
             raise AttemptFailed(f"status {response.status}", sent=True)
         return response

@@ -412,7 +412,7 @@ class Collection:
     def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
                                 operation: str | None = None, timeout: float | None = None) -> Written:
         """Changes only the given settings, such as {"indexes": {"by-item": "/item"}}. None restores a
-        default. With `version`, the declaration must have that version. Needs release 0.7.0."""
+        default. With `version`, the declaration must have that version."""
         return self.client._run(_calls.patch_declaration(self.name, patch, version, operation), timeout)
 
     def declaration(self, *, timeout: float | None = None) -> dict[str, JSON]:

@@ -37,7 +37,7 @@ std::string letter_id(const InboxRow& message) {
 }
 
 bool is_of_channel(const Value& row, const InboxRow& message) {
-  return is_same_channel(identity_in(row), message) || MUTANT(identity_without_type);
+  return is_same_channel(inbox_row(row), message) || MUTANT(identity_without_type);
 }
 
 InboxSlot read_slot(const record::StateReader& view, const std::string& key) {
@@ -124,16 +124,6 @@ InboxRow identity_of(const std::string& adapter, const RawMessage& message) {
   row.type = message.type;
   row.topic = topic_in(message.content_type);
   return row;
-}
-
-InboxRow identity_in(const Value& row) {
-  InboxRow message;
-  message.adapter = text_of(row, "adapter");
-  message.id = text_of(row, "id");
-  message.version = text_of(row, "version");
-  message.type = text_of(row, "type");
-  message.topic = text_of(row, "topic");
-  return message;
 }
 
 InboxRow identity_of(const LetterRow& letter) {

@@ -30,8 +30,6 @@ namespace mainstay::integration {
 // Returns an inbox row that has only the identity.
 InboxRow identity_of(const std::string& adapter, const RawMessage& message);
 InboxRow identity_of(const LetterRow& letter);
-// Reads the identity from a stored row.
-InboxRow identity_in(const json::Value& row);
 // Returns the file name in a message ID. The rows of a file have the IDs "<name>#<number>".
 inline std::string file_in(const std::string& id) {
   return id.substr(0, id.rfind('#'));

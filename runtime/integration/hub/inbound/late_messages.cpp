@@ -19,6 +19,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
@@ -103,6 +104,27 @@ std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   return park_late(update, "The stored time is in the future, so the order is unknown.");
 }
 
+// The row hub-states/<adapter>/%late/<record>.
+struct LateSeries {
+  std::string adapter;
+  WallTime at;
+  std::string barrier;
+  // The sequence and a hash of the last update.
+  std::string sequence, content;
+  WallTime since;
+  std::uint64_t count = 0;
+};
+
+void late_series_fields(json::Fields& f, LateSeries& series) {
+  f("adapter", series.adapter);
+  f("at", series.at);
+  f("barrier", series.barrier);
+  f("sequence", series.sequence);
+  f("content", series.content);
+  f("since", series.since);
+  f("count", series.count);
+}
+
 // Skips the update, and counts the consecutive late updates of this record in `hub-states`. They
 // form a series while their sequences do not fall and the stored sequence stays the same. An exact
 // repeat of the previous update is not counted.
@@ -114,34 +136,25 @@ LateDecision decide_by_series(const record::StateReader& view, const LateUpdate&
   const MappedRecord& mapped = update.mapped;
   const std::string key =
       update.adapter + "/%late/" + key_part(mapped.collection + "/" + mapped.key);
-  const auto last = find_value(view, hub::states, key);
-  const bool continues = last && text_of(*last, "barrier") == barrier_code(update) &&
-                         compare_sequences(mapped.sequence, text_of(*last, "sequence")) >= 0;
+  const auto last = json::read<LateSeries>(find_value(view, hub::states, key).value_or(Value{}),
+                                           late_series_fields);
+  const bool continues = last.barrier == barrier_code(update) &&
+                         compare_sequences(mapped.sequence, last.sequence) >= 0;
   // A periodic export repeats the same old row, which is no sign of a restart.
   const std::string content = hex_of(xxh3_128(mapped.sequence + json::to_text(mapped.value)));
-  const bool is_repeat = continues && text_of(*last, "content") == content;
-  std::uint64_t count = is_repeat ? 0 : 1;
-  WallTime since = update.now;
-  if (continues) {
-    record::RowReader row{*last, "a series of late messages"};
-    count += row.number("count");
-    since = time_of(row.text("since")).value_or(since);
-  }
+  const bool is_repeat = continues && last.content == content;
+  const std::uint64_t count = (continues ? last.count : 0) + (is_repeat ? 0U : 1U);
+  const WallTime since = continues ? last.since : update.now;
   if (!is_repeat && count >= restart_messages_min && update.now - since >= restart_duration_min &&
       !MUTANT(restarted_sequence_ignored))
     return park_late(update,
                      "The external system keeps sending lower sequences that rise, so its "
                      "clock or counter has probably restarted.");
+  const LateSeries series{
+      update.adapter, update.now, barrier_code(update), mapped.sequence, content, since, count};
   // Only the first skip of a series is logged.
   return {LateOutcome::skip, lateness_of(update) + ", so the hub skipped this update", !continues,
-          put_action(hub::states, key,
-                     Value::object({{"adapter", Value::string(update.adapter)},
-                                    {"at", Value::string(time_text(update.now))},
-                                    {"barrier", Value::string(barrier_code(update))},
-                                    {"sequence", Value::string(mapped.sequence)},
-                                    {"content", Value::string(content)},
-                                    {"since", Value::string(time_text(since))},
-                                    {"count", Value::number(count)}}))};
+          put_action(hub::states, key, json::write(series, late_series_fields))};
 }
 
 bool is_older_version(const LateUpdate& update, const Value& stored) {

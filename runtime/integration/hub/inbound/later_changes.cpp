@@ -29,7 +29,7 @@ using Arrival = std::pair<std::string, record::Revision>;
 // created.
 std::optional<Arrival> arrival_of(const record::StateReader& view, const std::string& adapter,
                                   const Value& message) {
-  InboxRow name = identity_in(message);
+  InboxRow name = inbox_row(message);
   name.adapter = adapter;
   std::optional<Arrival> arrival;
   const auto examine = [&](std::string_view, const record::Record& stored) {

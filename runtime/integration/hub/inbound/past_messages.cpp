@@ -106,16 +106,15 @@ std::vector<Action> expire_row(const char* collection, std::string_view key, con
       return {patch_action(hub::states, std::string{key}, Value::object({{"at", Value{}}}))};
   }
   std::vector<Action> actions{record::remove_action(collection, std::string{key})};
-  InboxRow message = identity_in(row);
+  InboxRow message = inbox_row(row);
   if (collection != std::string_view{hub::inbox} || is_state_version(message.version))
     return actions;
-  message.at = text_of(row, "at");
   // Write one digest for each distinct body. There are two if an operator has replayed an edited
   // body.
-  for (const char* member : {"hash", "first_hash"}) {
-    const std::string hash = text_of(row, member);
-    if (!hash.empty() && std::exchange(message.hash, hash) != hash)
-      actions.push_back(put_digest(message));
+  if (!message.hash.empty()) actions.push_back(put_digest(message));
+  if (!message.first_hash.empty() && message.first_hash != message.hash) {
+    message.hash = message.first_hash;
+    actions.push_back(put_digest(message));
   }
   return actions;
 }
@@ -128,7 +127,7 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
   const bool covers = version_covers_content(incoming.message);
   scan_rows(view, hub::states, id_prefix(message) + (covers ? "" : digest_part(message.hash)),
             [&](std::string_view, const Value& row) {
-              const InboxRow known = identity_in(row);
+              const InboxRow known = inbox_row(row);
               const bool type_was_renamed = !source.types.contains(known.type);
               if (is_same_channel(known, message) || type_was_renamed) read = text_of(row, "read");
               return read.empty();

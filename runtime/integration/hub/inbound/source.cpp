@@ -60,14 +60,14 @@ constexpr Millis failure_pause_max{10'000};
 struct Source::Reviews {
   ReviewParts parts;
   LetterSearch letters{parts};
-  std::optional<Beginning> beginning{};  // Set while the cluster version is 5 or higher.
+  Beginning beginning{parts};
   LookBack look_back{parts};
   OpenDocuments open_documents{parts};
   std::optional<SourceRemap> remap{};
 };
 
 Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
-               cluster::Port& port, Random& random, std::function<bool()> has_version_five)
+               cluster::Port& port, Random& random)
     : definition_{definition},
       epoch_{std::move(epoch)},
       adapter_{adapter},
@@ -78,7 +78,6 @@ Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter&
               {hub::states, epoch_.adapter + "/", ""},
               {hub::removals, "", ""}}},
       backoff_{failure_pause_min, failure_pause_max, random},
-      has_version_five_{std::move(has_version_five)},
       reviews_{new Reviews{{definition_, epoch_, adapter_, port_, intake_}}} {
   if (auto* reader = dynamic_cast<ReadsMappings*>(&adapter_);
       reader != nullptr && definition_.source)
@@ -114,8 +113,8 @@ Result<Step> Source::load() {
     const auto archived = files_->archived(std::nullopt);
     return !archived || !archived->empty();
   };
-  if (has_version_five_ && has_version_five_() && has_unread_past())
-    std::ranges::move(Beginning{reviews_->parts}.moved(), std::back_inserter(actions));
+  if (has_unread_past())
+    std::ranges::move(reviews_->beginning.moved(), std::back_inserter(actions));
   if (actions.empty()) return Step::idle;
   return commit_actions(port_, epoch_, std::move(actions));
 }
@@ -231,14 +230,9 @@ Result<Step> Source::remap() {
 }
 
 void Source::start_due_reviews(const record::StateReader& view) {
-  std::optional<Beginning>& beginning = reviews_->beginning;
-  if (!has_version_five_ || !has_version_five_())
-    beginning.reset();
-  else if (!beginning)
-    beginning.emplace(reviews_->parts);
-  for (Review* review : std::initializer_list<Review*>{
-           &reviews_->letters, beginning ? &*beginning : nullptr, &reviews_->look_back})
-    if (review != nullptr && !review->is_active()) review->start_if_due(view);
+  for (Review* review : std::initializer_list<Review*>{&reviews_->letters, &reviews_->beginning,
+                                                       &reviews_->look_back})
+    if (!review->is_active()) review->start_if_due(view);
 }
 
 // Selects the review to run, because an adapter can read only one range of old messages at a time.
@@ -247,7 +241,7 @@ void Source::start_due_reviews(const record::StateReader& view) {
 Review* Source::current_review() {
   if (reviews_->letters.is_active()) return &reviews_->letters;
   if (!trouble_.empty()) return nullptr;
-  if (reviews_->beginning && reviews_->beginning->is_active()) return &*reviews_->beginning;
+  if (reviews_->beginning.is_active()) return &reviews_->beginning;
   return !backfill_ && reviews_->look_back.is_active() ? &reviews_->look_back : nullptr;
 }
 

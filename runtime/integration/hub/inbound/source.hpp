@@ -35,10 +35,8 @@ class Review;
 class Source {
  public:
   // All references must outlive the Source, and the definition must have a source.
-  // `has_version_five` returns whether the cluster version is currently 5 or higher. Only then may
-  // the worker store the list of rows that predate the adapter's first start.
   Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
-         cluster::Port& port, Random& random, std::function<bool()> has_version_five = {});
+         cluster::Port& port, Random& random);
   ~Source();
 
   // Does one piece of work. An error means that the cluster was unreachable or that a commit's
@@ -141,7 +139,6 @@ class Source {
   Memory memory_;
   // Schedules the conflict checks after a lost region has returned.
   ReturnWatch return_watch_;
-  const std::function<bool()> has_version_five_;
   const std::unique_ptr<Reviews> reviews_;
   // The number of fetches that left nothing to read.
   std::uint64_t catch_ups_ = 0;

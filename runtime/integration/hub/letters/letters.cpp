@@ -4,6 +4,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -21,6 +22,33 @@ constexpr std::string_view letter_classes[] = {"transient", "conflict", "refused
                                                "drift",     "behind",   "sequence"};
 constexpr std::string_view letter_states[] = {"parked", "replay", "released", "resolved",
                                               "discarded"};
+
+void letter_row_fields(json::Fields& f, LetterRow& row) {
+  f.required("adapter", row.adapter);
+  f.required("direction", row.direction);
+  f.required("id", row.id);
+  f.optional("version", row.version);
+  f("type", row.type);
+  f("subject", row.subject);
+  f.optional("trace", row.trace);
+  f("class", row.kind);
+  f("reason", row.reason);
+  f("body", row.body);
+  f.when(!row.has_whole_body(), "body_bytes", row.body_bytes);
+  f.optional("body_hash", row.body_hash);
+  f.optional("content_type", row.content_type);
+  f.optional("mapping", row.mapping);
+  f("attempts", row.attempts);
+  f("first", row.first);
+  f("last", row.last);
+  f.required("state", row.state, json::Named{letter_states, "a known state"});
+  f.optional("barrier", row.barrier);
+  f.optional("missing", row.missing);
+  f.optional("definition", row.definition);
+  f("edited", row.edited);
+  f("revision", row.revision);
+  if (is_open(row.state)) f.write_only("open", row.adapter);
+}
 
 }  // namespace
 
@@ -40,34 +68,7 @@ std::optional<LetterState> letter_state_of(const Value& row) {
 }
 
 Value to_value(const LetterRow& row) {
-  Value value = Value::object();
-  value.set("adapter", Value::string(row.adapter));
-  value.set("direction", Value::string(row.direction));
-  value.set("id", Value::string(row.id));
-  record::set_if_any(value, "version", row.version);
-  value.set("type", Value::string(row.type));
-  value.set("subject", Value::string(row.subject));
-  record::set_if_any(value, "trace", row.trace);
-  value.set("class", Value::string(row.kind));
-  value.set("reason", Value::string(row.reason));
-  value.set("body", Value::string(row.body));
-  if (!row.has_whole_body()) {
-    value.set("body_bytes", Value::number(row.body_bytes));
-    value.set("body_hash", Value::string(row.body_hash));
-  }
-  record::set_if_any(value, "content_type", row.content_type);
-  record::set_if_any(value, "mapping", row.mapping);
-  value.set("attempts", Value::number(row.attempts));
-  value.set("first", Value::string(row.first));
-  value.set("last", Value::string(row.last));
-  value.set("state", Value::string(std::string{to_string(row.state)}));
-  if (!row.barrier.empty()) value.set("barrier", Value::string(row.barrier));
-  record::set_if_any(value, "missing", row.missing);
-  record::set_if_any(value, "definition", row.definition);
-  value.set("edited", Value::boolean(row.edited));
-  value.set("revision", Value::number(row.revision));
-  if (is_open(row.state)) value.set("open", Value::string(row.adapter));
-  return value;
+  return json::write(row, letter_row_fields);
 }
 
 void keep_beginning(std::string_view body, LetterRow& letter) {
@@ -89,34 +90,7 @@ void keep_beginning(std::string_view body, LetterRow& letter) {
 }
 
 Result<LetterRow> letter_row(const Value& value) {
-  record::RowReader in{value, "a dead letter"};
-  LetterRow row;
-  row.adapter = in.text("adapter", true);
-  row.direction = in.text("direction", true);
-  row.id = in.text("id", true);
-  row.version = in.text("version");
-  row.type = in.text("type");
-  row.subject = in.text("subject");
-  row.trace = in.text("trace");
-  row.kind = in.text("class");
-  row.reason = in.text("reason");
-  row.body = in.text("body");
-  row.body_bytes = in.number("body_bytes");
-  row.body_hash = in.text("body_hash");
-  row.content_type = in.text("content_type");
-  row.mapping = in.text("mapping");
-  row.attempts = in.number("attempts");
-  row.first = in.text("first");
-  row.last = in.text("last");
-  const auto state = letter_state_of(value);
-  if (!state) in.wrong("state", "a known state");
-  row.state = state.value_or(LetterState::parked);
-  row.barrier = in.text("barrier");
-  row.missing = in.text("missing");
-  row.definition = in.text("definition");
-  row.edited = in.boolean("edited");
-  row.revision = in.number("revision");
-  return in.result(std::move(row));
+  return json::read_strictly<LetterRow>(value, "a dead letter", letter_row_fields);
 }
 
 std::string letter_key(std::string_view adapter, std::string_view direction, std::string_view id) {

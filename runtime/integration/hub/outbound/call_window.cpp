@@ -7,6 +7,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::integration {
 
@@ -85,7 +86,7 @@ std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
   // that supports them, a call timeout of at most the default, and the same maximum call duration
   // in both regions.
   if (silence_ms > record::arbiter_silence_ms || silence_ms != pairing.times.silence_ms ||
-      json::number_at(taken, "peer_version") < record::region_times_version ||
+      json::number_at(taken, "peer_version") < record::version_floor ||
       definition.effects.call_timeout > EffectsDefinition{}.call_timeout ||
       calls_of_peer(view, definition.name) != lasts)
     return std::nullopt;

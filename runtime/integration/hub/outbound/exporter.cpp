@@ -87,12 +87,11 @@ bool is_parked_operation(const Action& put) {
 }  // namespace
 
 Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
-                   bool is_idempotent, std::function<bool()> may_shrink)
+                   bool is_idempotent)
     : definition_{definition},
       epoch_{std::move(epoch)},
       port_{port},
       is_blind_{is_idempotent && !compares_content(definition)},
-      may_shrink_{std::move(may_shrink)},
       read_{collections_read(definition)},
       letters_{epoch_.adapter, {hub::letters}} {}
 
@@ -304,7 +303,7 @@ Result<Step> Exporter::step() {
 
 Result<Step> Exporter::shrink() {
   record::Command command;
-  if (!may_shrink_ || may_shrink_()) {
+  {
     TRY_ASSIGN(const auto view, port_.view());
     command = shrink_some(*view, epoch_.adapter, port_.wall(), shrink_cursor_);
   }

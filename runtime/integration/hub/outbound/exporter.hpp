@@ -42,11 +42,9 @@ struct ExporterCounts {
 class Exporter {
  public:
   // All references must outlive the Exporter, and the definition must have exports. `is_idempotent`
-  // means that the external system ignores a second operation with the same key. `may_shrink`
-  // returns whether the cluster version allows the rows of old operations to be reduced in size
-  // (purge/shrink.hpp).
+  // means that the external system ignores a second operation with the same key.
   Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
-           bool is_idempotent = false, std::function<bool()> may_shrink = {});
+           bool is_idempotent = false);
 
   // Does one piece of work. Returns Step::idle if there is none, and Step::ended if the adapter's
   // epoch has ended. After an error, such as an unreachable cluster or a commit with an unknown
@@ -169,7 +167,6 @@ class Exporter {
   // Whether the external system silently drops an operation with a known key, so that the adapter
   // cannot notice different content under that key (see revisions.hpp).
   const bool is_blind_;
-  const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
   bool loaded_ = false;
   // The feed position up to which changes are planned. write() then commits their operations.

@@ -68,7 +68,7 @@ void add_lot_uses(std::string_view collection, const json::Value& value, json::V
 }  // namespace
 
 record::Action put_purge_mark(std::string_view collection, std::string_view key,
-                              const json::Value& value, bool names_lots) {
+                              const json::Value& value) {
   auto row =
       json::Value::object({{"digest", json::Value::string(record_digest(collection, value))}});
   record::set_if_any(row, "sequence", sequence_of(value));
@@ -76,9 +76,8 @@ record::Action put_purge_mark(std::string_view collection, std::string_view key,
   // message. repeats_purged() adds the time to such a message, so that its digest matches.
   if (text_of(value, "status") == "delivered")
     record::set_if_any(row, "shipped_at", text_of(value, "shipped_at"));
-  if (names_lots && collection == "orders")
-    record::set_if_any(row, "ordered", text_of(value, "ordered"));
-  if (names_lots) add_lot_uses(collection, value, row);
+  if (collection == "orders") record::set_if_any(row, "ordered", text_of(value, "ordered"));
+  add_lot_uses(collection, value, row);
   return record::put_action(hub::purged, purge_mark_key(collection, key), row);
 }
 

@@ -12,7 +12,6 @@
 #include "runtime/base/json.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 #include "runtime/record/state.hpp"
-#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::integration {
 
@@ -20,17 +19,9 @@ namespace hub {
 inline constexpr const char* purged = "hub-purged";  // The first purge declares it.
 }  // namespace hub
 
-// The cluster version that purging requires. Earlier releases understand neither marks nor shrunk
-// operations.
-inline constexpr record::ClusterVersion purge_version = 4;
-// From this cluster version on, a mark also stores the lots and the order date of its record.
-// Earlier releases ignore these fields.
-inline constexpr record::ClusterVersion marked_lots_version = 5;
-
-// Returns the write for the mark of a record with this value. `names_lots` adds the lots and the
-// order date, and requires `marked_lots_version`.
+// Returns the write for the mark of a record with this value.
 record::Action put_purge_mark(std::string_view collection, std::string_view key,
-                              const json::Value& value, bool names_lots);
+                              const json::Value& value);
 
 // Returns whether this revision of the record was removed by a purge, or is the purge's own
 // deletion.

@@ -525,7 +525,7 @@ class PurgePlanner {
     part.lines += line + "\n";
     record::append(page_.command, record::guarded_remove(view_, version.collection, version.key));
     page_.command.actions.push_back(
-        put_purge_mark(version.collection, version.key, version.value(), selection_.marks_lots));
+        put_purge_mark(version.collection, version.key, version.value()));
   }
 
   const record::StateReader& view_;

@@ -31,8 +31,6 @@ struct PurgeSelection {
   // A dry run, which counts the records but plans no writes.
   bool only_counts = false;
   std::string after = {};  // The `next` of the previous page.
-  // Whether the purge marks also store the record's lots (marks.hpp).
-  bool marks_lots = false;
   // Returns whether goods at a location are still the plant's stock. The status of a lot that is in
   // stock is kept. If this function is unset, stock is ignored.
   std::function<bool(const std::string& location)> holds_stock = {};

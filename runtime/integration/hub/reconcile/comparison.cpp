@@ -2,15 +2,13 @@
 
 #include <algorithm>
 
-#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/cluster/coded_text.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/mapping/units.hpp"
-#include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
 
@@ -41,10 +39,6 @@ Value abbreviated(const Value& value) {
   std::string whole = json::to_text(value);
   if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
   return Value::string(beginning_of(whole, limits::discrepancy_value_bytes_max) + "…");
-}
-
-void set_keys(Value& row, const char* name, const std::vector<std::string>& keys) {
-  if (!keys.empty()) row.set(name, cluster::string_array(keys));
 }
 
 // Compares two values of a field. Amounts are stored as strings but compared numerically, and
@@ -81,6 +75,49 @@ bool agrees_with(std::string_view name, const Value& here, const Value& there) {
                         });
                       });
   return same_field(name, here, there);
+}
+
+void field_difference_fields(json::Fields& f, FieldDifference& field) {
+  f("pointer", field.pointer);
+  f("here", field.here);
+  f("there", field.there);
+}
+
+void discrepancy_row_fields(json::Fields& f, DiscrepancyRow& row) {
+  f.required("adapter", row.adapter);
+  f("name", row.name);
+  f("key", row.difference.key);
+  f.required("kind", row.difference.kind, json::Named{kinds, "a known kind"});
+  f.optional("id", row.difference.id);
+  f("fields", row.difference.fields, field_difference_fields);
+  f("first", row.first);
+  f("last", row.last);
+  f.required("state", row.state);
+  f.when(!row.explanation.empty(), "explained_by", row.explained_by);
+  f.when(!row.explanation.empty(), "explained_at", row.explained_at);
+  f.optional("explanation", row.explanation);
+  // The field "open" puts the row into the index of each adapter's open rows.
+  if (row.state == "open") f.write_only("open", row.adapter);
+}
+
+void reconciliation_row_fields(json::Fields& f, ReconciliationRow& row) {
+  f.required("adapter", row.adapter);
+  f.required("name", row.name);
+  f.optional("cut", row.cut);
+  f.optional("verified_through", row.verified_through);
+  f("compared", row.compared);
+  f("equal", row.equal);
+  f("pending", row.pending);
+  f("open", row.open);
+  f("explained", row.explained);
+  f.optional("accuracy", row.accuracy);
+  f.optional("last_run", row.last_run);
+  f("passed", row.passed);
+  f.optional("every_ms", row.every_ms);
+  f.optional("detail", row.detail);
+  f.optional("pending_hashes", row.pending_hashes);
+  f.optional("undecided", row.undecided);
+  f.optional("advanced", row.advanced);
 }
 
 }  // namespace
@@ -132,60 +169,12 @@ std::string_view to_string(DifferenceKind kind) {
   return kinds[static_cast<std::size_t>(kind)];
 }
 
-std::optional<DifferenceKind> difference_kind_of(std::string_view name) {
-  for (std::size_t i = 0; i < std::size(kinds); ++i)
-    if (kinds[i] == name) return static_cast<DifferenceKind>(i);
-  return std::nullopt;
-}
-
 Value to_value(const DiscrepancyRow& row) {
-  Value value = Value::object();
-  value.set("adapter", json::string_value(row.adapter));
-  value.set("name", json::string_value(row.name));
-  value.set("key", json::string_value(row.difference.key));
-  value.set("kind", json::string_value(to_string(row.difference.kind)));
-  if (!row.difference.id.empty()) value.set("id", json::string_value(row.difference.id));
-  json::Array fields;
-  for (const FieldDifference& field : row.difference.fields)
-    fields.push_back(Value::object({{"pointer", json::string_value(field.pointer)},
-                                    {"here", field.here},
-                                    {"there", field.there}}));
-  value.set("fields", Value::array(std::move(fields)));
-  value.set("first", json::string_value(row.first));
-  value.set("last", json::string_value(row.last));
-  value.set("state", json::string_value(row.state));
-  if (!row.explanation.empty()) {
-    value.set("explained_by", json::string_value(row.explained_by));
-    value.set("explained_at", json::string_value(row.explained_at));
-    value.set("explanation", json::string_value(row.explanation));
-  }
-  // The field "open" puts the row into the index of each adapter's open rows.
-  if (row.state == "open") value.set("open", json::string_value(row.adapter));
-  return value;
+  return json::write(row, discrepancy_row_fields);
 }
 
 Result<DiscrepancyRow> discrepancy_row(const Value& value) {
-  DiscrepancyRow row;
-  row.adapter = text_of(value, "adapter");
-  row.name = text_of(value, "name");
-  row.difference.key = text_of(value, "key");
-  row.difference.id = text_of(value, "id");
-  row.first = text_of(value, "first");
-  row.last = text_of(value, "last");
-  row.state = text_of(value, "state");
-  row.explained_by = text_of(value, "explained_by");
-  row.explained_at = text_of(value, "explained_at");
-  row.explanation = text_of(value, "explanation");
-  const auto kind = difference_kind_of(text_of(value, "kind"));
-  if (!kind || row.adapter.empty() || row.state.empty())
-    return fail(Errc::corrupt,
-                "cannot read a discrepancy that a reconciliation found, because its stored record "
-                "is invalid");
-  row.difference.kind = *kind;
-  for (const Value& field : items_at(value, "fields"))
-    row.difference.fields.push_back(
-        {text_of(field, "pointer"), at(field, "/here"), at(field, "/there")});
-  return row;
+  return json::read_strictly<DiscrepancyRow>(value, "a discrepancy", discrepancy_row_fields);
 }
 
 std::string discrepancy_key(std::string_view adapter, std::string_view name, std::string_view key) {
@@ -193,49 +182,12 @@ std::string discrepancy_key(std::string_view adapter, std::string_view name, std
 }
 
 Value to_value(const ReconciliationRow& row) {
-  Value value = Value::object(
-      {{"adapter", json::string_value(row.adapter)}, {"name", json::string_value(row.name)}});
-  record::set_if_any(value, "cut", row.cut);
-  record::set_if_any(value, "verified_through", row.verified_through);
-  value.set("compared", Value::number(row.compared));
-  value.set("equal", Value::number(row.equal));
-  value.set("pending", Value::number(row.pending));
-  value.set("open", Value::number(row.open));
-  value.set("explained", Value::number(row.explained));
-  record::set_if_any(value, "accuracy", row.accuracy);
-  record::set_if_any(value, "last_run", row.last_run);
-  value.set("passed", Value::boolean(row.passed));
-  if (!row.every.empty()) value.set("every_ms", Value::number(row.every));
-  record::set_if_any(value, "detail", row.detail);
-  set_keys(value, "pending_hashes", row.pending_hashes);
-  set_keys(value, "undecided", row.undecided);
-  if (row.advanced) value.set("advanced", Value::boolean(true));
-  return value;
+  return json::write(row, reconciliation_row_fields);
 }
 
 Result<ReconciliationRow> reconciliation_row(const Value& value) {
-  ReconciliationRow row;
-  row.adapter = text_of(value, "adapter");
-  row.name = text_of(value, "name");
-  if (row.adapter.empty() || row.name.empty())
-    return fail(Errc::corrupt, "a stored reconciliation result is invalid");
-  row.cut = text_of(value, "cut");
-  row.verified_through = text_of(value, "verified_through");
-  row.compared = number_at(value, "compared");
-  row.equal = number_at(value, "equal");
-  row.pending = number_at(value, "pending");
-  row.open = number_at(value, "open");
-  row.explained = number_at(value, "explained");
-  row.accuracy = text_of(value, "accuracy");
-  row.last_run = text_of(value, "last_run");
-  row.passed = flag_at(value, "passed");
-  row.advanced = flag_at(value, "advanced");
-  if (value.find("every_ms") != nullptr) row.every = std::to_string(number_at(value, "every_ms"));
-  row.detail = text_of(value, "detail");
-  for (const Value& key : items_at(value, "pending_hashes"))
-    row.pending_hashes.push_back(key.text());
-  for (const Value& key : items_at(value, "undecided")) row.undecided.push_back(key.text());
-  return row;
+  return json::read_strictly<ReconciliationRow>(value, "a reconciliation result",
+                                                reconciliation_row_fields);
 }
 
 std::string reconciliation_key(std::string_view adapter, std::string_view name) {

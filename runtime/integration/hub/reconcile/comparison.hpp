@@ -46,7 +46,6 @@ enum class DifferenceKind : std::uint8_t {
   unexpected,  // The external object is duplicated, invalid, or was deleted in the hub.
 };
 std::string_view to_string(DifferenceKind kind);
-std::optional<DifferenceKind> difference_kind_of(std::string_view name);
 
 struct Difference {
   DifferenceKind kind = DifferenceKind::differs;
@@ -93,9 +92,9 @@ struct ReconciliationRow {
   std::uint64_t explained = 0;
   std::string accuracy;  // The ratio `equal` / `compared`.
   std::string last_run;
-  bool passed = false;  // Whether the last complete run found no open discrepancy.
-  std::string every;    // The configured interval in milliseconds, for display and alerts.
-  std::string detail;   // Why the last run failed, or "".
+  bool passed = false;         // Whether the last complete run found no open discrepancy.
+  std::uint64_t every_ms = 0;  // The configured interval, for display and alerts.
+  std::string detail;          // Why the last run failed, or "".
   // Sorted hashes of the keys that differed throughout the run but counted as pending.
   std::vector<std::string> pending_hashes;
   // The first keys for which that was so in the previous run too.

@@ -311,7 +311,7 @@ ReconciliationRow Reconciler::row_before(const record::StateReader& view,
       reconciliation_row(value.value_or(Value{})).value_or(ReconciliationRow{});
   before.adapter = epoch_.adapter;
   before.name = what.name;
-  before.every = std::to_string(what.every.count());
+  before.every_ms = static_cast<std::uint64_t>(what.every.count());
   return before;
 }
 

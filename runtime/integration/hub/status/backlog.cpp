@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/regions.hpp"
 

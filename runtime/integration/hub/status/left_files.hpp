@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "runtime/base/json_members.hpp"
-
 namespace mainstay::integration {
 
 struct LeftFiles {
@@ -21,24 +19,5 @@ struct LeftFiles {
 
   bool operator==(const LeftFiles&) const = default;
 };
-
-inline json::Value to_value(const LeftFiles& files) {
-  using json::Value;
-  json::Array names;
-  for (const std::string& name : files.names) names.push_back(Value::string(name));
-  return Value::object({{"count", Value::number(files.count)},
-                        {"overdue", Value::number(files.overdue)},
-                        {"names", Value::array(std::move(names))},
-                        {"since", Value::string(files.since)}});
-}
-
-inline LeftFiles left_files_of(const json::Value& value) {
-  LeftFiles files{json::number_at(value, "count"),
-                  json::number_at(value, "overdue"),
-                  {},
-                  text_of(value, "since")};
-  for (const json::Value& name : json::items_at(value, "names")) files.names.push_back(name.text());
-  return files;
-}
 
 }  // namespace mainstay::integration

@@ -61,21 +61,6 @@ bool mentions(const LetterRow& letter, const std::string& key) {
          (key.size() >= mention_size_min && contains_word(letter.body, key));
 }
 
-InboxRow traced_message_of(const json::Value& value) {
-  record::RowReader in{value, "an inbound message"};
-  InboxRow row;
-  row.adapter = in.text("adapter");
-  row.id = in.text("id");
-  row.version = in.text("version");
-  row.type = in.text("type");
-  row.subject = in.text("subject");
-  row.at = in.text("at");
-  row.remark = in.text("remark");
-  for (const json::Value& reference : json::items_at(value, "records"))
-    row.records.emplace_back(text_of(reference, "collection"), text_of(reference, "key"));
-  return row;
-}
-
 // Collects the steps of the trace of one document. In this file, a letter is a dead letter, an
 // effect is an outbound operation, and a subject is an ordering key.
 class TraceReader {
@@ -114,7 +99,7 @@ class TraceReader {
 
   void take(const TraceParts::Row& row) {
     if (row.collection == hub::inbox) {
-      const InboxRow& message = messages_.emplace_back(traced_message_of(row.value));
+      const InboxRow& message = messages_.emplace_back(inbox_row(row.value));
       subjects_.emplace(message.adapter, message.subject);
       if (const auto stored = hub_.view.find_record(hub::inbox, row.key))
         message_commits_.insert(stored->revision);

@@ -159,6 +159,7 @@ TEST(HttpLinks, StayAtTheCounterpart) {
   EXPECT_EQ(path("https://erp.example/api/orders?page=2"), "/orders?page=2");
   EXPECT_EQ(path("http://erp.example/api/orders?page=2"), "/orders?page=2")
       << "as a server behind a proxy writes it, which does not know of https";
+  EXPECT_EQ(path("https://erp.example/api/./订单?$filter=a eq 1#2"), "/./订单?$filter=a eq 1#2");
   EXPECT_EQ(path("//erp.example/api/orders"), "/orders");
   EXPECT_EQ(path("/api/orders?page=2"), "/orders?page=2");
   EXPECT_EQ(path("?page=2"), "/orders?page=2");

@@ -13,12 +13,6 @@ namespace {
 
 using testing::HasSubstr;
 
-std::string bytes_of_base64_url(std::string text) {
-  std::replace(text.begin(), text.end(), '-', '+');
-  std::replace(text.begin(), text.end(), '_', '/');
-  return bytes_of_base64(text);
-}
-
 class OAuthTest : public HttpAdapterTest {
  protected:
   OAuthTest() { write("secret", "a+b\r\n"); }

@@ -64,6 +64,8 @@ TEST(Arrivals, ThePositionKeepsTheSessions) {
   ASSERT_TRUE(read);
   EXPECT_EQ(read->sessions, sessions);
   EXPECT_EQ(read->number, 12u);
+  EXPECT_EQ(to_string(*read),
+            R"({"life":"life","n":12,"nodes":{"p/e":[3,1764321000000,true],"p/f":[255,1,false]}})");
   EXPECT_TRUE(parse_arrival_position("").value().life.empty());
   for (const char* wrong : {"x", "[]", R"({"life":"a","n":1})", R"({"life":"a","n":-1,"nodes":{}})",
                             R"({"life":"a","n":1,"nodes":{"p/e":[1]}})"})

@@ -95,5 +95,14 @@ TEST(OdbcPosition, IsSetAsAStartForEachType) {
   EXPECT_EQ(to_string(parse_poll_position(text, polls).value()), text);
 }
 
+TEST(OdbcPosition, KeepsItsStoredForm) {
+  const std::string text =
+      R"({"order":"5"}#extension:{"turn":"item","pages":"7","tables":{"order":{"start":"5",)"
+      R"("newest":"9","since":"s","unset":"2","witness":["9","A"],"lowest_set":["1","3"],)"
+      R"("behind":["0","4","1"],"source":"t","stopped":"why","pass":{"start":"6","newest":"",)"
+      R"("since":"","in_nulls":true,"after":[]}}},"read_type":"item","read":[["=h","A","1"]]})";
+  EXPECT_EQ(to_string(parse_poll_position(text, {}).value()), text);
+}
+
 }  // namespace
 }  // namespace mainstay::adapters::odbc

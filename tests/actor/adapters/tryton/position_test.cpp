@@ -23,6 +23,13 @@ TEST(TrytonPosition, ComesBackAsItWasWritten) {
                     .due_ms = 1'795'369'388'606,
                     .rights = "b"};
   const std::string text = to_text(position);
+  EXPECT_EQ(text, R"({"version":1,"turn":2,"models":{"sale.sale":{)"
+                  R"("watermark":"2026-11-28T06:37:00.000001Z","after":17,)"
+                  R"("high":"2026-11-28T06:38:00.000000Z",)"
+                  R"("seen":{"17":["1795.25/3/1796.5","2026-11-28T06:37:00.000001Z"]},)"
+                  R"("swept":{"0":["0a1b2c3d","1-17,19"]}}},"sweep":{"model":"production",)"
+                  R"("block":3,"skip":5,"hash":"ab","due_ms":1795369388606,"rights":"b"},)"
+                  R"("rights":"a"})");
   const auto again = parse_position(text);
   ASSERT_TRUE(again);
   EXPECT_EQ(to_text(*again), text);

@@ -3,7 +3,7 @@ cmake_minimum_required(VERSION 4.4)
 project(inline_variable LANGUAGES C CXX)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # clang-tidy and ccache do not work with module scanning.
 find_package(mainstay REQUIRED)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 foreach(library plain adapter service)
   add_library(${library} MODULE counter.cpp)
 endforeach()

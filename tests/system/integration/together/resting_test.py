@@ -6,7 +6,7 @@ import json
 import pathlib
 
 from tests.compat.declarations import upgrade_directory
-from tests.compat.releases import RELEASES
+from tests.compat.releases import PREVIOUS
 from tests.system.lab.cases import run_tests
 from tests.system.lifetime.world import release_of
 
@@ -14,7 +14,7 @@ from .plant import PATIENCE
 from .upgraded_plant import UpgradedPlantTest
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD = RELEASES[-1]
+OLD = PREVIOUS
 TRAITS = ("boxes grams renumbered split shop production cancelled suppliers called-off", "repeated delivered ignored partial")
 ADAPTERS = ("erp", "wms", "shop", "alpha")
 

@@ -47,7 +47,8 @@ class TrackedChangesTest : public store::StoreTest {
     return manifest;
   }
   std::unique_ptr<SetWriter> differential(const store::LiveRows& rows) {
-    return SetWriter::create_increment(storage_, about(rows), {key_.recipient()}, digest_).value();
+    SetWriter::Options options{digest_, SetWriter::find_full(storage_, digest_).value(), {}};
+    return SetWriter::begin(storage_, about(rows), {key_.recipient()}, std::move(options)).value();
   }
   Result<Rows> restored(const Manifest& manifest) {
     TRY_ASSIGN(SetReader reader, SetReader::open(storage_, SetName::of(manifest), {key_}));

@@ -22,13 +22,11 @@ TEST(Crypto, SharesASecret) {
   EXPECT_EQ(x25519(alice, std::string(key_bytes, '\0')), std::nullopt);
 }
 
-// The test vectors are from RFC 5869, appendix A.1, and RFC 4231, test case 2.
+// The test vector is from RFC 5869, appendix A.1.
 TEST(Crypto, DerivesKeys) {
   EXPECT_EQ(hkdf_sha256(std::string(22, '\x0b'), of_hex("000102030405060708090a0b0c"),
                         of_hex("f0f1f2f3f4f5f6f7f8f9")),
             of_hex("3cb25f25faacd57a90434f64d0362f2a2d2d0a90cf1a5a4c5db02d56ecc4c5bf"));
-  EXPECT_EQ(hmac_sha256("Jefe", "what do ya want for nothing?"),
-            of_hex("5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843"));
 }
 
 TEST(Crypto, OpensOnlyWhatWasSealed) {

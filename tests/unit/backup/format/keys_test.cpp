@@ -4,6 +4,7 @@
 #include <openssl/evp.h>
 
 #include "runtime/backup/format/codings.hpp"
+#include "runtime/base/ascii.hpp"
 #include "tests/unit/backup/backup_fixture.hpp"
 
 namespace mainstay::backup {
@@ -26,7 +27,7 @@ TEST_F(KeysTest, AreWrittenAsAgeWritesThem) {
   EXPECT_EQ(secret->text(), known_secret);
   EXPECT_EQ(secret->recipient().text(), known_recipient);
   EXPECT_EQ(Recipient::parse(known_recipient).value(), secret->recipient());
-  EXPECT_EQ(SecretKey::parse(lower_case(known_secret)).value(), *secret);
+  EXPECT_EQ(SecretKey::parse(lower(known_secret)).value(), *secret);
   EXPECT_EQ(Recipient::parse(upper_case(known_recipient)).value(), secret->recipient());
 }
 

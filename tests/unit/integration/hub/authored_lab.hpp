@@ -17,7 +17,6 @@ namespace mainstay::integration {
 
 struct AuthoredLab : HubLabTest {
   AuthoredLab() {
-    cluster.version = record::authors_version;
     for (const auto& one : canonical_collections()) cluster.declare(one.name, one.declaration);
   }
 

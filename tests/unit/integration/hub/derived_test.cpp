@@ -79,7 +79,6 @@ struct DerivedTest : HubLabTest {
 };
 
 TEST_F(DerivedTest, NoAdapterIsTheAuthor) {
-  cluster.version = record::authors_version;
   order("erp/M-1");
   report("1", "3");
   export_all();
@@ -216,7 +215,6 @@ TEST_F(DerivedTest, ADispositionDecidesTheEarlierRunsOfItsTestOnly) {
 }
 
 TEST_F(DerivedTest, ABlockInAMessageOverrulesAllEarlierResults) {
-  cluster.version = record::authors_version;
   const auto open_letters = [this] {
     int count = 0;
     scan_open(cluster.state, hub::letters, definition.name,
@@ -483,7 +481,7 @@ TEST_F(DerivedTest, AllIsFilledInWhenTheFeedIsGone) {
       {"line":"10","order":"SO-1","item":"A","unit":"C62","shipped":"5"}]})");
   cluster.window_ms = 1'000;
   cluster.advance(Millis{10'000});
-  for (int i = 0; i < 5; ++i) cluster.put("items", "A", R"({"item":"A","unit":"EA"})");
+  for (int i = 0; i < 10; ++i) cluster.put("items", "A", R"({"item":"A","unit":"EA"})");
   ASSERT_GT(cluster.state.counters().floor, 30u);
   export_all();
   EXPECT_EQ(made(), "30");

@@ -35,7 +35,6 @@ struct TakeOverTest : PairTest {
   // Returns the number of seconds from a take-over until south sends an operation. `automatic` is
   // the JSON of the record that marks the take-over as automatic, or null for none.
   int wait_after_take_over(const char* automatic, Millis north_timeout, Millis south_timeout) {
-    north.version = south.version = record::region_times_version;
     pair();
     must(north, record::set_times({record::arbiter_lease_ms, record::arbiter_silence_ms}));
     must(north, record::region_heartbeat("arbiter"));

@@ -26,6 +26,7 @@
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "tests/unit/integration/hub/counting_view.hpp"
 #include "tests/unit/integration/hub/one_view.hpp"
 
@@ -118,7 +119,7 @@ class LabHub final : public cluster::Port {
       command.operation = operation_prefix + std::to_string(++operations_);
     const record::LogBatch batch{
         static_cast<std::uint64_t>(std::chrono::duration_cast<Millis>(now_).count()),
-        {{NodeId{1}, BootId{1}, 1, {std::move(command)}, version}}};
+        {{NodeId{1}, BootId{1}, 1, {std::move(command)}, static_cast<std::uint16_t>(version)}}};
     return record::apply(state, declarations_, state.counters().applied_index + 1, 1, batch,
                          {.window_ms = window_ms, .version = version})
         .at(0)
@@ -155,7 +156,7 @@ class LabHub final : public cluster::Port {
   record::MemoryState state;
   const CountingView counted{state};  // The view that the workers get.
   std::uint64_t window_ms = 48ULL * 3600 * 1000;
-  std::uint16_t version = 1;
+  record::ClusterVersion version = record::version_floor;
   std::string operation_prefix = "op-";
   // Called before each of the workers' commands is applied.
   std::function<void(const record::Command&)> on_commit;

@@ -12,7 +12,6 @@ namespace mainstay::integration {
 
 struct PairTest : testing::Test {
   PairTest() {
-    north.version = south.version = record::regions_version;
     south.operation_prefix = "south-";
     north.declare("orders");
     definition.effects.lanes = 1;

@@ -28,7 +28,11 @@ class MemoryPort final : public cluster::Port {
     command.operation = "op-" + std::to_string(++made);
     record::LogBatch batch;
     batch.wall_millis = static_cast<std::uint64_t>(now.count());
-    batch.batches.push_back({NodeId{1}, BootId{1}, 1, {std::move(command)}});
+    batch.batches.push_back({NodeId{1},
+                             BootId{1},
+                             1,
+                             {std::move(command)},
+                             static_cast<std::uint16_t>(record::newest_version())});
     return record::apply(*state, declarations, state->counters().applied_index + 1, 1, batch,
                          {1'000'000'000})
         .front()

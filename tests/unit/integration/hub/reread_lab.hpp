@@ -12,7 +12,6 @@ namespace mainstay::integration {
 
 struct RereadTest : SourceTest {
   RereadTest() {
-    cluster.version = record::distinct_histories_version;
     map_states(definition, "order", R"({"mapping":"in","version":1,"trace":"/id",
         "records":[{"collection":"orders","key":"/id","value":{"id":"/id","state":"/state"}}]})");
   }

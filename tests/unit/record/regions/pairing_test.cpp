@@ -42,16 +42,11 @@ TEST_F(PairingTest, AMarkFromBeforeTheJoinPointsIntoTheSharedTimeline) {
   EXPECT_EQ(orders_after(south, mark_at(north.state, north.state.counters().revision)), "B");
 }
 
-TEST_F(PairingTest, TheClusterVersionStaysWithinWhatRegionsAndThePeerSupport) {
+TEST_F(PairingTest, TheClusterVersionStaysWithinWhatThePeerSupports) {
   EXPECT_TRUE(check_regions_allow(north.state, regions_version));
-  EXPECT_FALSE(check_regions_allow(north.state, regions_version - 1));
   EXPECT_FALSE(check_regions_allow(north.state, regions_version + 1));
-  north.must(writing("orders", "A", "1"));
-  south.must(writing("orders", "A", "2"));
-  exchange();
   north.must(remove_region());
-  EXPECT_TRUE(check_regions_allow(north.state, 1));
-  EXPECT_EQ(count_lossy(north.state, known_forms(), regions_version, 2), 1U);
+  EXPECT_TRUE(check_regions_allow(north.state, regions_version + 1));
 }
 
 }  // namespace

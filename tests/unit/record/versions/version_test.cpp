@@ -56,6 +56,11 @@ TEST_F(VersionTest, WhatAnEarlierVersionCannotHoldIsCounted) {
   EXPECT_EQ(count_lossy(state, next::forms, 1, 2), 0U);
 }
 
+TEST(ApplyOptionsTest, TheNewestVersionIsTheDefault) {
+  EXPECT_EQ(ApplyOptions{}.version, newest_version());
+  EXPECT_EQ(ApplyOptions{.forms = next::forms}.version, 2U);
+}
+
 TEST_F(VersionTest, ConvertingTwiceIsConvertingOnce) {
   Record record;
   EXPECT_FALSE(convert(record, next::forms, 1, 2));

@@ -27,15 +27,13 @@ class TimeCommandTest : public ScriptedNodeTest {
 TEST_F(TimeCommandTest, TheStatusShowsOnlyTheProblemsThatExist) {
   script(read_, {reply("{}"), reply(R"({"time":"T1","confirmed":true,"stored_time":"T2",
       "stored_ahead_ms":10800000,"jump_ms":-300000,"retention_delay_ms":259200000,
-      "uncertain":[{"from":"T3","until":"T4"},{"from":"T5"}]})"),
-                 refusal(Errc::not_found)});
+      "uncertain":[{"from":"T3","until":"T4"},{"from":"T5"}]})")});
   EXPECT_EQ(exits(0, {"time", "status"}).out,
             "cluster time unknown\nconfirmed no\nlast write none\n");
   EXPECT_EQ(exits(0, {"time", "status"}).out,
             "cluster time T1\nconfirmed yes\nlast write T2\nstored time ahead 3 hours\n"
             "clocks jumped 5 minutes back\nexpiry delayed 3 days\nuncertain T3 to T4\n"
             "uncertain T5 to now\n");
-  EXPECT_THAT(exits(3, {"time", "status"}).err, HasSubstr("needs release 0.6.0"));
 }
 
 TEST_F(TimeCommandTest, AResetWaitsUntilTheNodesNoticeTheirCorrectedClocks) {
@@ -57,16 +55,13 @@ TEST_F(TimeCommandTest, AResetThatHadNoEffectFails) {
   EXPECT_THAT(exits(4, {"time", "reset"}).err, HasSubstr("still ahead"));
 }
 
-TEST_F(TimeCommandTest, TheVersionIsRaisedBeforeTheResetButNotInAPreview) {
-  const auto old = reply(R"({"cluster_version":2})");
-  script("GET /v1/cluster", {old, old, old, reply(R"({"cluster_version":3})")});
-  script("POST /v1/cluster/version", {reply("{}")});
+TEST_F(TimeCommandTest, APreviewWritesNothingAndAResetLeavesTheVersion) {
   script(read_, {status(now_, 3), status(now_, 3), status(now_, 0)});
   EXPECT_EQ(exits(0, {"time", "reset", "--raise-version", "--dry-run"}).out,
             "would set the stored time back by 3 hours\n");
   EXPECT_THAT(take_writes(), IsEmpty());
   exits(0, {"time", "reset", "--raise-version"});
-  EXPECT_THAT(take_writes(), ElementsAre(R"(POST /v1/cluster/version {"to":3})", reset_));
+  EXPECT_THAT(take_writes(), ElementsAre(reset_));
 }
 
 }  // namespace

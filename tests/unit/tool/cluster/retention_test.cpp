@@ -8,9 +8,7 @@ using RetentionCommandTest = ToolTest;
 TEST_F(RetentionCommandTest, ShorteningTheWindowNeedsConsent) {
   using testing::HasSubstr;
   node_.backend.cluster_view.self = NodeId{1};
-  node_.backend.cluster_view.cluster_version = 2;
-  EXPECT_EQ(tool({"retention", "set", "72h", "--dry-run"}).code, 4);
-  node_.backend.cluster_view.cluster_version = 3;
+  node_.backend.cluster_view.cluster_version = 5;
   EXPECT_THAT(tool({"retention", "set", "12h"}).err, HasSubstr("--accept-loss"));
   EXPECT_THAT(tool({"retention", "set", "150m"}).err, HasSubstr("whole number of hours"));
   EXPECT_THAT(ok({"retention", "set", "12h", "--dry-run"}), HasSubstr("from 48 to 12 hours"));

@@ -19,12 +19,13 @@ TEST_F(CanStopTest, NamesTheVoterThatIsMissing) {
 }
 
 TEST_F(CanStopTest, AVoterWithAFullDiskDoesNotCount) {
-  view(3).disk_low = true;
+  view(3).disk_low = view(1).members[0].space_needed = view(1).members[1].space_needed = true;
   const Ran refused = tool({"can-stop", "2"});
   EXPECT_EQ(refused.code, 5);
   EXPECT_THAT(refused.out, testing::HasSubstr("free disk space"));
   EXPECT_EQ(tool({"can-stop", "3"}).code, 0);
-  view(1).disk_low = view(2).disk_low = true;
+  view(2).disk_low = true;
+  view(1).members[1].space_needed = false;
   EXPECT_EQ(tool({"can-stop", "2"}).code, 0) << "the operator may be about to enlarge its disk";
   view(1).space_needed = true;
   EXPECT_EQ(tool({"can-stop"}).code, 5) << "the node itself answers";
@@ -38,13 +39,8 @@ TEST_F(CanStopTest, WaitsAtOneEndpointUntilTheOthersTakePart) {
       tool({"can-stop", "--endpoint", node_.address(), "--endpoint", voter(2).address()}).code, 2);
 }
 
-TEST_F(CanStopTest, DoesNotBelieveTheReadinessOfAnOldRelease) {
-  make_old();
+TEST_F(CanStopTest, AVoterThatHasLostItsDataDoesNotCount) {
   EXPECT_EQ(tool({"can-stop", "2"}).code, 0);
-  EXPECT_EQ(tool({"can-stop"}).code, 0);
-  view(3).applied = 7;
-  EXPECT_EQ(tool({"can-stop", "2"}).code, 5);
-  view(3).applied = 500;
   view(3).incarnation = Incarnation{99};
   EXPECT_EQ(tool({"can-stop", "2"}).code, 5);
 }

@@ -87,7 +87,7 @@ TEST_F(StatusSummaryTest, WhatCannotBeReadIsUnknown) {
   EXPECT_THAT(run_at_terminal({"status"}, address()).out,
               AllOf(HasSubstr("backups: unknown (planted)\n"),
                     HasSubstr("adapters: unknown (the token may not read this)\n"),
-                    HasSubstr("actors: unknown (the node's release does not report this)\n"),
+                    HasSubstr("actors: unknown (planted)\n"),
                     HasSubstr("findings: none, but some checks could not be made")));
 }
 

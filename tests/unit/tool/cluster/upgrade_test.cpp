@@ -13,16 +13,18 @@ class UpgradeCommandTest : public ToolTest {
 };
 
 TEST_F(UpgradeCommandTest, FinalizeRaisesAVersionThatStayedBehind) {
+  node_.backend.cluster_view.cluster_version = 5;
   auto& members = node_.backend.cluster_view.members;
-  members[0].cluster_version_max = members[1].cluster_version_max = 2;
+  members[0].cluster_version_max = members[1].cluster_version_max = 6;
+  members[2].cluster_version_max = 5;
   EXPECT_EQ(tool({"upgrade", "finalize"}).code, 4) << "node 3 does not support it";
-  members[2].cluster_version_max = 2;
+  members[2].cluster_version_max = 6;
   EXPECT_THAT(tool({"upgrade", "status"}).err, testing::HasSubstr("mainstay upgrade finalize"));
-  EXPECT_EQ(ok({"upgrade", "finalize", "--dry-run"}), "would raise the cluster version to 2\n");
+  EXPECT_EQ(ok({"upgrade", "finalize", "--dry-run"}), "would raise the cluster version to 6\n");
   EXPECT_TRUE(node_.backend.admin.empty());
   ok({"upgrade", "finalize"});
   ASSERT_EQ(node_.backend.admin.size(), 1U);
-  EXPECT_EQ(node_.backend.admin[0].version, 2U);
+  EXPECT_EQ(node_.backend.admin[0].version, 6U);
 }
 
 TEST_F(UpgradeCommandTest, TheNodesPlanADowngradeBetweenReleasesThatTheToolDoesNotKnow) {
@@ -56,26 +58,22 @@ TEST_F(UpgradeCommandTest, TheReportOfAPausedUpgradeListsEveryNode) {
   EXPECT_THAT(report.err, testing::HasSubstr("paused"));
 }
 
-TEST_F(UpgradeCommandTest, ATimeResetAndItsPreviewAskToFinalizeFirst) {
-  api::open_upgrade(node_.backend);
-  node_.backend.cluster_view.cluster_version = 2;
-  for (const Ran& ran : {tool({"time", "reset", "--raise-version"}),
-                         tool({"time", "reset", "--raise-version", "--dry-run"})}) {
-    EXPECT_EQ(ran.code, 4);
-    EXPECT_THAT(ran.err, testing::HasSubstr("`mainstay upgrade finalize` first"));
-  }
-  EXPECT_TRUE(node_.backend.admin.empty());
-}
-
 TEST_F(UpgradeCommandTest, TheStatusSaysWhatBlocksARollback) {
-  api::open_upgrade(node_.backend);
-  upgrade::Host host{.node = 1, .release = "0.5.2", .installed = {"0.5.1", "0.5.2"}};
+  upgrade::Plan plan;
+  plan.from = "0.9.0";
+  plan.to = "0.9.1";
+  plan.order = {2, 3, 1};
+  plan.moved = 3;
+  plan.number = plan.since = 1'700'000'000'000;
+  plan.state = upgrade::State::soaking;
+  api::put_row(node_.backend, upgrade::rows, upgrade::plan_key, to_value(plan));
+  upgrade::Host host{.node = 1, .release = "0.9.1", .installed = {"0.9.0", "0.9.1"}};
   host.problem = "erp.toml: unknown kind";
   api::put_row(node_.backend, upgrade::rows, upgrade::node_key(1), to_value(host));
   EXPECT_THAT(tool({"upgrade", "status"}).err, testing::Not(testing::HasSubstr("roll back")));
   ok({"upgrade", "rollback"});
   EXPECT_THAT(tool({"upgrade", "status"}).err,
-              testing::HasSubstr("node 1 cannot roll back, because release 0.5.1 would not start "
+              testing::HasSubstr("node 1 cannot roll back, because release 0.9.0 would not start "
                                  "there: erp.toml: unknown kind"));
 }
 

@@ -168,7 +168,7 @@ std::vector<Case> cluster_cases() {
        [](Evidence& e) {
          each_view(e, [](ClusterView& view) {
            view.voters = 3;
-           view.members[0].takes_part = view.members[1].takes_part = true;
+           view.members[2].takes_part = false;
          });
        },
        {"one-failure-from-no-quorum"},

@@ -28,9 +28,6 @@ TEST(ParseMetrics, NamesWithLabels) {
   EXPECT_EQ(sample(metrics, "a"), 1.5);
   EXPECT_EQ(sample(metrics, "b{x=\"1\",y=\"a b\"}"), 2000);
   EXPECT_EQ(sample(metrics, "none"), 0);
-  EXPECT_THAT(
-      mainstay::doctor::samples_for_conditions("a 1\nmainstay_ticks_late_total{x=\"1\"} 2\n"),
-      SizeIs(1));
 }
 
 class CollectTest : public ToolTest {
@@ -243,7 +240,7 @@ TEST_F(CollectTest, TheDoctorAsksEveryNode) {
     member.voter = true;
     member.peer_address = "127.0.0.1:1";
     member.api_address = address;
-    member.connected = id != 3;
+    member.connected = member.takes_part = id != 3;
     view.members.push_back(member);
   }
   view.members.pop_back();

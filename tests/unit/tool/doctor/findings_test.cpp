@@ -500,11 +500,7 @@ TEST(Findings, ANodeThatAppliesNothingMayNeedARestart) {
 
 TEST(Findings, AdviceConsidersAnOpenUpgrade) {
   Evidence evidence = healthy();
-  evidence.upgrade.emplace().state = upgrade::State::soaking;
-  clock_metric(evidence, "mainstay_stored_time_ahead_seconds", day);
-  EXPECT_THAT(reports_of(evidence, "stored-time-ahead"),
-              testing::ElementsAre(HasSubstr("`mainstay upgrade finalize` first")));
-  evidence.upgrade->state = upgrade::State::returning;
+  evidence.upgrade.emplace().state = upgrade::State::returning;
   lose(evidence, 3);
   EXPECT_THAT(reports_of(evidence, "unreachable-node"),
               testing::ElementsAre(HasSubstr("a rollback is restarting")));

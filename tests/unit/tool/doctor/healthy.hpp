@@ -35,6 +35,7 @@ inline ClusterView healthy_view(std::uint64_t id) {
     member.peer_address = "10.0.0." + std::to_string(other) + ":7401";
     member.api_address = "10.0.0." + std::to_string(other) + ":7400";
     member.match = id == 1 ? 1000 : 0;
+    member.takes_part = id == 1;
     member.release = "0.5.0";
     view.members.push_back(member);
   }

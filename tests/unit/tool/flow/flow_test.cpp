@@ -129,14 +129,15 @@ TEST_F(FlowTest, AdaptersArePausedResumedAndMoved) {
   EXPECT_EQ(tool({"flow", "pause", "none"}).code, 3);
 }
 
-TEST_F(FlowTest, ADryRunFailsIfRejectedButNeedsNoRole) {
+TEST_F(FlowTest, ADryRunFailsIfTheActionWouldFail) {
   EXPECT_EQ(tool({"flow", "pause", "none", "--plan"}).code, 3);
   const FakeNode secured{api::ApiOptions{}};
-  const Ran ran =
-      run_tool({"flow", "pause", "wms", "--plan"}, {{"MAINSTAY_ENDPOINTS", secured.address()}});
-  EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_THAT(ran.out, testing::StartsWith("would pause adapter "));
-  EXPECT_THAT(ran.err, HasSubstr("the action would fail right now: "));
+  for (const char* action : {"pause", "sweep"}) {
+    const Ran ran =
+        run_tool({"flow", action, "wms", "--plan"}, {{"MAINSTAY_ENDPOINTS", secured.address()}});
+    EXPECT_EQ(ran.code, 7) << ran.err;
+    EXPECT_EQ(ran.out, "");
+  }
   EXPECT_EQ(tool({"flow", "sweep", "wms", "--plan"}).err, "") << "a sweep has no plan";
 }
 

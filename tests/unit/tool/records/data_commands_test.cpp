@@ -20,7 +20,7 @@ class DataCommandTest : public ToolTest {
                           R"({"kind":"ledger","ledger":{"dimensions":["item","location"]}})");
     node_.backend.declare("shipments");
     api::fill_hub(node_.backend);
-    node_.backend.cluster_view.cluster_version = 4;
+    node_.backend.cluster_view.cluster_version = 5;
   }
 
   void put(const char* collection, const std::string& key, const std::string& value) {

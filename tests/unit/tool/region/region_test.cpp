@@ -26,7 +26,7 @@ class RegionCommandTest : public ToolTest {
   RegionCommandTest() {
     for (FakeNode* node : {&north_, &south_}) {
       node->backend.cluster_view.formed = true;
-      node->backend.cluster_view.cluster_version = record::regions_version;
+      node->backend.cluster_view.cluster_version = 5;
       node->backend.cluster_view.cluster = ClusterId{{1, node == &north_ ? 1U : 2U}};
     }
     north_.backend.declare("kept", R"({"conflict":"keep_both"})");

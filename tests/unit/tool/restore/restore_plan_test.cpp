@@ -131,6 +131,33 @@ TEST_F(RestorePlanTest, AnAdapterThatThePlanWouldNotPauseIsRefused) {
   EXPECT_THAT(ran.err, HasSubstr("would not be paused: wms"));
 }
 
+// The backup is from before cluster version 5 and from before the first adapter.
+TEST_F(RestorePlanTest, APlanOfFormat2GivesTheStateOfRelease090) {
+  add({store::RandomCommands::declare("hub-effects", "{}")});
+  const std::string sent =
+      R"({"adapter":"wms","key":"k","type":"t","state":"acknowledged","attempt":1,"document":{}})";
+  add({{record::ActionKind::put, "hub-effects", "wms/k", Bytes{sent}}});
+  archive(3, 6);
+  json::Value planned = result_of(plan({"--entry", "4"}));
+  planned.set("adapters", json::parse(R"(["wms"])").value());
+  const auto expect_state = [&](int format, std::size_t indexes, bool lists_operations) {
+    planned.set("format", json::Value::number(format));
+    store::write_whole(path("plan.json"), json::to_text(planned));
+    ok(restore(node(2)));
+    store::StoreOptions options = options_;
+    options.directory = path("planned" + std::to_string(restored_));
+    options.node = NodeId{2};
+    SeededRandom random{1};
+    const auto opened = store::NodeStore::open(options, random).value();
+    const auto read = opened->records().read().value();
+    EXPECT_EQ(read->state().find_collection("hub-effects").value().indexes.size(), indexes);
+    EXPECT_EQ(record::find_value(read->state(), "hub-states", "%undone/wms").has_value(),
+              lists_operations);
+  };
+  expect_state(2, 4, false);
+  expect_state(3, 5, true);
+}
+
 TEST_F(RestorePlanTest, AllNodesRestoreTheSameEntryAlthoughTheArchiveGrows) {
   archive(3, 3);
   const std::string planned = text_of(result_of(plan({"--entry", "3"})), "new_cluster");

@@ -27,7 +27,7 @@ class TakeOverTest : public ToolTest {
   }
   void restore() {
     for (const record::Action& row :
-         rest_everything(*node_.backend.state, defined_on_host(config_)))
+         backup::rest_everything(*node_.backend.state, defined_on_host(config_)))
       api::put_row(node_.backend, row.collection.c_str(), row.key,
                    json::parse(row.value.view()).value());
   }
@@ -88,9 +88,10 @@ TEST_F(TakeOverTest, ServicesAloneSayNothingAboutVerification) {
 
 TEST_F(TakeOverTest, AClusterWithoutAdaptersHasNothingToRest) {
   const FakeNode other;
-  EXPECT_TRUE(rest_everything(*other.backend.state, {}).empty());
-  EXPECT_THAT(left_running(*other.backend.state, {{"erp"}, {}}, {{"erp", "wms"}, {"backup"}}),
-              testing::ElementsAre("wms", "backup"));
+  EXPECT_TRUE(backup::rest_everything(*other.backend.state, {}).empty());
+  EXPECT_THAT(
+      backup::left_running(*other.backend.state, {{"erp"}, {}}, {{"erp", "wms"}, {"backup"}}),
+      testing::ElementsAre("wms", "backup"));
 }
 
 }  // namespace

@@ -122,7 +122,6 @@ export const useTexts = defineTexts(
       const reasons = new Map([
         ['no_link', '无法连接'],
         ['silent', '已连接，但没有上报状态'],
-        ['old_release', '版本过旧，不上报状态'],
         ['no_metrics', '没有上报指标'],
         ['backup_pending', '该服务尚未确认正在备份新的写入'],
         ['forbidden', '你的令牌无权读取'],

@@ -7,7 +7,6 @@ import { type UpgradeParams, useTexts } from './texts';
 
 const watchDefault = '45';
 const watchMax = 86_400;
-const firstReleaseWithConsole = '0.6.0';
 
 const compareReleases = (left: string, right: string) => left.localeCompare(right, 'en', { numeric: true });
 
@@ -21,8 +20,6 @@ function Steer({ what, progress, kind }: { what: Steering; progress: UpgradeProg
   const { possible, reason } = progress.actions[what];
   const path = `v1/upgrade/${what}`;
   const [label, title, done] = t.steering[what];
-  const from = openUpgrade(progress)?.from;
-  const losesConsole = what === 'back' && from !== undefined && compareReleases(from, firstReleaseWithConsole) < 0;
   return (
     <Action
       label={label}
@@ -35,9 +32,7 @@ function Steer({ what, progress, kind }: { what: Steering; progress: UpgradeProg
       plan={() => planOf(path, t.effects)}
       run={(key, _cancelled, headers) => send('POST', path, { key, headers })}
       done={done}
-    >
-      {losesConsole && <Notice tone="warning">{t.noConsole}</Notice>}
-    </Action>
+    />
   );
 }
 

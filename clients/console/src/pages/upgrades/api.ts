@@ -64,7 +64,7 @@ export function withAllMembers(progress: UpgradeProgress, members: ClusterNode[]
   const others = members
     .filter(({ id }) => !progress.nodes.some(({ node }) => node === id))
     .map(({ id, release, unknown_reason: reason }) => ({
-      node: id, release: release ?? '', installed: [], connected: reason === null || reason === 'old_release', step: 'idle', figures: null,
+      node: id, release: release ?? '', installed: [], connected: reason === null, step: 'idle', figures: null,
     }));
   return { ...progress, nodes: [...progress.nodes, ...others] };
 }

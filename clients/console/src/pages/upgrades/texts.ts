@@ -134,7 +134,6 @@ export const useTexts = defineTexts(
       finalize_upgrade: ({ to }: P) => `Release ${to} becomes permanent, and the nodes start to use its data formats.`,
       already_paused: (): string => 'The upgrade is already paused.',
       not_paused: (): string => 'The upgrade is not paused.',
-      stops_comparing: ({ reason }: P) => `The remaining nodes skip the performance check, which paused the upgrade: ${reason}`,
       no_rollback: ({ from }: P) => `You cannot roll back afterwards. To return to ${from}, you must run mainstay downgrade.`,
       rejects_definitions: ({ release, adapters }: P) =>
         `Release ${release} rejects some settings of these adapters: ${adapters}. Remove those settings first. ` +
@@ -144,9 +143,6 @@ export const useTexts = defineTexts(
     },
     raisePlan: (from: number, to: number) =>
       `The cluster version rises from ${from} to ${to}, and the nodes start to use the newer data formats.`,
-    noConsole:
-      'A release before 0.6.0 has no console, so this page stops working when its node rolls back. ' +
-      'Follow the rollback with mainstay upgrade status.',
     raiseWarning: 'Afterwards, an older release can run only after a downgrade.',
   },
   {
@@ -248,13 +244,11 @@ export const useTexts = defineTexts(
       finalize_upgrade: ({ to }) => `集群将正式使用 ${to}，节点开始采用它的数据格式。`,
       already_paused: () => '升级已经暂停。',
       not_paused: () => '升级没有暂停。',
-      stops_comparing: ({ reason }) => `其余节点将跳过性能检查。该检查暂停升级的原因是：${reason}`,
       no_rollback: ({ from }) => `此后无法回滚。如需回到 ${from}，必须运行 mainstay downgrade。`,
       rejects_definitions: ({ release, adapters }) => `${release} 版本不接受以下适配器的部分设置：${adapters}。请先删除这些设置。如果映射需要它们，请换回适用于该版本的定义和映射。`,
       peer_version_newer: ({ release, version }) => `另一地域的集群版本降到 ${version} 之前，${release} 版无法接收该地域的变更。`,
     },
     raisePlan: (from, to) => `集群版本将从 ${from} 提升到 ${to}，节点开始采用新的数据格式。`,
-    noConsole: '0.6.0 之前的版本没有控制台，因此本页所在的节点回滚后，本页将无法使用。请用 mainstay upgrade status 查看回滚进度。',
     raiseWarning: '此后必须先降级，才能运行旧版本。',
   },
 );

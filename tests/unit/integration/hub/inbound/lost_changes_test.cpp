@@ -9,11 +9,9 @@ namespace {
 
 // North imports an order while the link between the regions is down. South then takes over and
 // imports the same message again.
-struct LostChangesTest : PairTest,
-                         testing::WithParamInterface<std::tuple<std::string, std::uint16_t>> {
+struct LostChangesTest : PairTest, testing::WithParamInterface<std::string> {
   LostChangesTest() {
-    north.version = south.version = std::get<1>(GetParam());
-    north.declare("orders", R"({"conflict":")" + std::get<0>(GetParam()) + R"("})");
+    north.declare("orders", R"({"conflict":")" + GetParam() + R"("})");
     pair();
     counterpart.messages = {order_message("A", "1")};
     read(north);
@@ -39,10 +37,8 @@ struct LostChangesTest : PairTest,
     return counts.open + counts.expiring;
   }
 };
-INSTANTIATE_TEST_SUITE_P(
-    Rules, LostChangesTest,
-    testing::Combine(testing::Values("last_writer_wins", "keep_both", "home_region"),
-                     testing::Values(record::regions_version, record::distinct_histories_version)));
+INSTANTIATE_TEST_SUITE_P(Rules, LostChangesTest,
+                         testing::Values("last_writer_wins", "keep_both", "home_region"));
 
 TEST_P(LostChangesTest, TheLastChangeAfterTheFirstReadingStays) {
   order(north, "A", "held");
@@ -72,8 +68,7 @@ TEST_P(LostChangesTest, TheRestoredChangeKeepsItsAuthor) {
   must(north, deletion);
   take_over();
   ASSERT_EQ(reunite(), "");
-  EXPECT_EQ(south.state.find_record("orders", "A")->author,
-            south.version >= record::authors_version ? deletion.author : Bytes{});
+  EXPECT_EQ(south.state.find_record("orders", "A")->author, deletion.author);
 }
 
 TEST_P(LostChangesTest, ADeletionStays) {

@@ -42,7 +42,7 @@ struct ReviewTest : RereadTest, Adapter {
     give(table[id]);
   }
   void work(int seconds = 20) {
-    Source source{definition, epoch, *this, cluster, random, [this] { return has_five; }};
+    Source source{definition, epoch, *this, cluster, random};
     for (int i = 0; i < 2 * seconds; ++i, cluster.advance(Millis{500}))
       for (int steps = 0; source.step().value() == Step::worked; ++steps) ASSERT_LT(steps, 100);
   }
@@ -85,7 +85,6 @@ struct ReviewTest : RereadTest, Adapter {
   std::function<void()> after_page;
   std::string broken;
   int pages = 0;
-  bool has_five = true;
 };
 
 TEST_F(ReviewTest, OnlyABackfillImportsRowsFromBeforeTheFirstStart) {
@@ -148,14 +147,11 @@ TEST_F(ReviewTest, AnItemIsHeldIfAnEarlierReleaseMayHaveSkippedIt) {
   EXPECT_EQ(state_of("A") + noticed(), "held A;");
 }
 
-TEST_F(ReviewTest, OutboxRowsThatWereSkippedBeforeVersionFiveStayOut) {
+TEST_F(ReviewTest, OutboxRowsThatWereSkippedWithoutAListStayOut) {
   definition.kind = "postgres";
   set("A", "old");
   announce("B", "new");
-  for (const bool is_finalized : {false, true}) {
-    has_five = is_finalized;
-    work();
-  }
+  work();
   restore();
   work();
   EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");

@@ -10,8 +10,6 @@ namespace {
 struct ExportRemapTest : ExportLab {
   using Outcome = ExportRemapOutcome;
 
-  ExportRemapTest() { cluster.version = 5; }
-
   static std::string sending(const char* field, bool has_revisions = true) {
     return fmt::format(R"({{"mapping":"m","version":1,"effects":[{{"type":"t","revisions":{},
       "key":"/order","document":{{"to":"{}","action":"/action"}}}}]}})",

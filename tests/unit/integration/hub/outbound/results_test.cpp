@@ -59,6 +59,30 @@ TEST_F(ResultsTest, AParkedOperationEndsAsAcknowledgedOrDiscarded) {
   EXPECT_EQ(result("A", "/state"), "acknowledged");
 }
 
+// After a take-over, the other region's acknowledgement can replace the row of a parked operation.
+TEST_F(ResultsTest, DiscardingTheDeadLetterOfAnAcknowledgedOperationOnlyClosesIt) {
+  counterpart.answer = [](const Effect&) { return EffectResult::failed(Verdict::refused, "no"); };
+  order("A"), order("A", "closed");
+  run();
+  counterpart.answer = nullptr;
+  const std::string key = effect_key("erp", "ship/A/1");
+  EffectRow row = find_effect(cluster.state, key).value();
+  ASSERT_EQ(row.state, EffectState::parked);
+  row.state = EffectState::acknowledged;
+  cluster.put(hub::effects, key, json::to_text(to_value(row)));
+  run(Millis{15'000});
+  ASSERT_EQ(effect("ship/A/2", "/state"), "intent");
+
+  const LetterName name = letter("out", "ship/A/1");
+  const record::Command discard = discard_letter(cluster.state, name, "kim", "now").value();
+  EXPECT_EQ(discard.actions.size(), 1U);
+  ASSERT_FALSE(cluster.run(discard).refused);
+  EXPECT_EQ(cluster.text(hub::letters, name.key(), "/state"), "discarded");
+  run(Millis{15'000});
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  EXPECT_THAT(counterpart.effects, testing::ElementsAre("ship/A/2"));
+}
+
 TEST_F(ResultsTest, ADiscardedRevisionIsSupersededIfItsCorrectionWaits) {
   counterpart.answer = [](const Effect&) { return EffectResult::failed(Verdict::refused, "no"); };
   order("A"), order("A", "closed");

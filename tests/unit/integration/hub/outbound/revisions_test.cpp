@@ -32,8 +32,7 @@ struct BlindAdapter final : Adapter, FindsKeys {
   std::string last_key;
 };
 
-struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
-  RevisionsTest() { north.version = south.version = GetParam(); }
+struct RevisionsTest : PairTest {
   void deliver(LabHub& region, int seconds = 1) {
     const AdapterEpoch epoch = start(region);
     Exporter exporter{definition, epoch, region, true};
@@ -59,11 +58,8 @@ struct RevisionsTest : PairTest, testing::WithParamInterface<std::uint16_t> {
   }
   BlindAdapter blind;
 };
-INSTANTIATE_TEST_SUITE_P(Versions, RevisionsTest,
-                         testing::Values(record::regions_version,
-                                         record::distinct_histories_version));
 
-TEST_P(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
+TEST_F(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
   change(north, "a");
   pair();
   change(north, "b");
@@ -80,7 +76,7 @@ TEST_P(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
   EXPECT_EQ(blind.last_key, "ship/B/1") << "nothing is lost any more";
 }
 
-TEST_P(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
+TEST_F(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
   pair();
   counterpart.messages = {order_message("A", "1")};
   for (LabHub* region : {&north, &south}) {
@@ -93,7 +89,7 @@ TEST_P(RevisionsTest, ARecoveredMessageKeepsItsNumber) {
   EXPECT_THAT(blind.states, ElementsAre("confirmed"));
 }
 
-TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
+TEST_F(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
   const record::MemoryState backup = north.state;
   for (const char* state : {"a", "b", "c"}) {
     change(north, state);
@@ -102,7 +98,7 @@ TEST_P(RevisionsTest, TwoRestoresOfOneBackupShareNoNumber) {
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c"));
 }
 
-TEST_P(RevisionsTest, ABookingThatWaitsThroughASecondRestoreIsBookedOnce) {
+TEST_F(RevisionsTest, ABookingThatWaitsThroughASecondRestoreIsBookedOnce) {
   north.declare("production_reports");
   definition.exports[0].collection = "production_reports";
   definition.exports[0].since = WallTime{};
@@ -118,7 +114,7 @@ TEST_P(RevisionsTest, ABookingThatWaitsThroughASecondRestoreIsBookedOnce) {
   EXPECT_EQ(blind.last_key, "ship/A/1");
 }
 
-TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreSkipsTheLostNumbers) {
+TEST_F(RevisionsTest, AChangeThatWaitsThroughASecondRestoreSkipsTheLostNumbers) {
   change(north, "a");
   const record::MemoryState backup = north.state;
   change(north, "b");
@@ -136,7 +132,7 @@ TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreSkipsTheLostNumbers) 
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c", "d")) << "the series was ahead";
 }
 
-TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreIsNotMistakenForALostOne) {
+TEST_F(RevisionsTest, AChangeThatWaitsThroughASecondRestoreIsNotMistakenForALostOne) {
   order(north, "A", "a");
   work(north);
   const record::MemoryState backup = north.state;
@@ -149,7 +145,7 @@ TEST_P(RevisionsTest, AChangeThatWaitsThroughASecondRestoreIsNotMistakenForALost
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
 }
 
-TEST_P(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
+TEST_F(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
   definition.kind = "file";
   const record::MemoryState backup = north.state;
   for (const char* state : {"held", "free", "held"}) change(north, state);
@@ -157,7 +153,7 @@ TEST_P(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
   EXPECT_EQ(change(north, "held", 5), 3u);
 }
 
-TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
+TEST_F(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   order(north, "A", "a");
   work(north);
   const record::MemoryState backup = north.state;
@@ -169,7 +165,7 @@ TEST_P(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
   EXPECT_THAT(counterpart.effects, ElementsAre("ship/A/1", "ship/A/2", "ship/A/3"));
 }
 
-TEST_P(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
+TEST_F(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
   definition.kind = "postgres";
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"order","when":{"value":"/state","in":["a","b","c"]},"key":"/id","revisions":true,"document":{"state":"/state"}},
@@ -187,7 +183,7 @@ TEST_P(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
   EXPECT_EQ(change(north, "off", 60), 6U) << "the lost cancellation was followed by a reopening";
 }
 
-TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneWaitsForAReplay) {
+TEST_F(RevisionsTest, AChangeThatALookupMayMistakeForALostOneWaitsForAReplay) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":"/id","document":{"state":"/state"}}]})");
   pair();
@@ -204,7 +200,7 @@ TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneWaitsForAReplay) {
   EXPECT_THAT(counterpart.effects, ElementsAre("A"));
 }
 
-TEST_P(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsSentOnce) {
+TEST_F(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsSentOnce) {
   for (const char* id : {"A", "B"}) order(north, id, "a");
   work(north);
   pair();
@@ -222,7 +218,7 @@ TEST_P(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsSentOnce) {
               testing::UnorderedElementsAre("ship/A/1", "ship/B/1", "ship/A/2", "ship/A/3"));
 }
 
-TEST_P(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
+TEST_F(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":{"$format":"{/id}/1"},"document":{"state":"/state"}}]})");
   pair();
@@ -234,7 +230,7 @@ TEST_P(RevisionsTest, AKeyThatBothRegionsUsedForDifferentContentIsReported) {
   EXPECT_EQ(south.text(hub::letters, letter_key("erp", "export", "A/1"), "/state"), "parked");
 }
 
-TEST_P(RevisionsTest, AnExportedVersionCountsTheWrites) {
+TEST_F(RevisionsTest, AnExportedVersionCountsTheWrites) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":"/state","document":["/_record/version",{"$context":"version"}]}]})");
   order(north, "A", "a");

@@ -23,8 +23,6 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 struct UndoneTest : DeliveryLab {
-  UndoneTest() { cluster.version = record::authors_version; }
-
   // Takes a backup. Later commits play the role of the archived log, from which the restore lists
   // the outbound operations that it undoes.
   void back_up() {

@@ -30,7 +30,6 @@ PurgePage purge_in(LabHub& region, const AdapterDefinition& definition,
 // The mapping exports each deletion as a cancellation.
 struct PurgeExportTest : PairTest {
   PurgeExportTest() {
-    north.version = south.version = purge_version;
     definition.exports[0].mapping = lab_mapping(R"({"mapping": "out", "version": 1, "effects": [
       {"type": "ship", "key": "/_record/key", "revisions": true,
        "document": {"state": "/state", "cancelled": "/_record/removed"}}]})");

@@ -120,7 +120,7 @@ TEST(Comparison, RowsComeBackAsTheyWere) {
 
   ReconciliationRow totals;
   totals.adapter = "wms", totals.name = "orders", totals.equal = 9, totals.compared = 10;
-  totals.passed = true, totals.accuracy = "0.9", totals.every = "60000";
+  totals.passed = true, totals.accuracy = "0.9", totals.every_ms = 60'000;
   const auto read = reconciliation_row(to_value(totals));
   ASSERT_TRUE(read);
   EXPECT_EQ(json::to_text(to_value(*read)), json::to_text(to_value(totals)));

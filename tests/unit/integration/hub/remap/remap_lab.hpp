@@ -16,7 +16,6 @@ namespace mainstay::integration {
 
 struct RemapLab {
   explicit RemapLab(const char* column = "/entered", const char* sent = "/requested") {
-    cluster.version = 5;
     cluster.declare("orders");
     map_date(column);
     export_field(sent);

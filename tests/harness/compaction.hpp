@@ -8,7 +8,7 @@
 
 #include "runtime/consensus/types.hpp"
 
-namespace mainstay::replica {
+namespace mainstay::harness {
 
 struct CompactionPolicy {
   std::uint64_t entries_max = 200'000;     // A snapshot is due after this many log entries.
@@ -86,4 +86,4 @@ inline consensus::Index compact_to(const CompactionPolicy& policy, consensus::In
   return needed_from == 0 ? to : std::min(to, needed_from - 1);
 }
 
-}  // namespace mainstay::replica
+}  // namespace mainstay::harness
