@@ -367,7 +367,7 @@ Result<Step> Source::fetch() {
   }
   if (files_ != nullptr && !more) path.files = files_->unread().value_or(path.files);
   if (!more) path.waiting.reset();
-  if (more && !empty) path.waiting = files_ != nullptr ? files_->waiting() : 0;
+  if (more && !empty && files_ != nullptr) path.waiting = files_->waiting();
   if (more && moved && unreadable.empty()) note_progress(path, port_.wall());
   if (carries_heartbeat || path != path_) with.push_back(put_path(path));
   TRY(note_first_readings(port_, epoch_, definition_, page->messages));
@@ -389,10 +389,14 @@ Result<Step> Source::fetch() {
   if (has_caught_up_) ++catch_ups_;
   if (carries_heartbeat) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   if (moved) acknowledge();
-  // Overlapping polls return the same items each time, so duplicates do not trigger an immediate
-  // fetch.
-  const bool has_news =
-      only_polls(definition_) ? intake_.counts().duplicates < if_all_known : !empty;
+  // Overlapping polls return the same items each time. Duplicates are therefore no sign of a
+  // backlog, and do not trigger an immediate fetch.
+  const bool has_unknown = intake_.counts().duplicates < if_all_known;
+  if (more && has_unknown && !path_.waiting) {
+    path_.waiting = 0;
+    return commit_actions(port_, epoch_, {put_path(path_)});
+  }
+  const bool has_news = only_polls(definition_) ? has_unknown : !empty;
   if (more || (moved && has_news)) return Step::worked;
   next_fetch_ = port_.monotonic() + definition_.source->poll;
   return Step::idle;

@@ -246,5 +246,22 @@ TEST_F(HeartbeatTest, ProgressCountsUntilItStops) {
   EXPECT_FALSE(row("source").waiting);
 }
 
+TEST_F(HeartbeatTest, PagesOfKnownMessagesAreNoBacklog) {
+  // The source offers seven messages, and then the same again, as an overlapping poll does.
+  for (const bool is_new : {true, false}) {
+    for (int i = 0; i < 7; ++i)
+      counterpart.messages.push_back(order_message("A-" + std::to_string(i), "1"));
+    bool was_waiting = false;
+    for (int step = 0; step < 50; ++step) {
+      ASSERT_TRUE(source->step());
+      was_waiting = was_waiting || row("source").waiting.has_value();
+      cluster.advance(Millis{100});
+    }
+    EXPECT_EQ(counterpart.acknowledged, std::to_string(counterpart.messages.size()));
+    EXPECT_EQ(was_waiting, is_new);
+    EXPECT_FALSE(row("source").waiting);
+  }
+}
+
 }  // namespace
 }  // namespace mainstay::integration
