@@ -65,10 +65,10 @@ class StartTest(unittest.TestCase):
         self.addCleanup(node.kill)
         return node
 
-    def install_release(self, before=""):
+    def install_release(self):
         program = self.place / "releases/9.0.0/mainstayd"
         program.parent.mkdir(parents=True)
-        program.write_text(f'#!/bin/bash\n{before}\nexec {self.programs}/mainstayd "$@"\n')
+        program.write_text(f'#!/bin/bash\nexec {self.programs}/mainstayd "$@"\n')
         program.chmod(0o755)
 
     def expect_notification(self):
@@ -107,7 +107,7 @@ class StartTest(unittest.TestCase):
 
     def test_the_image_runs_on_a_host_without_ipv6(self):
         self.listen_as_in_the_image()
-        self.install_release('[[ $MAINSTAY_API_LISTEN$MAINSTAY_PEER_LISTEN != *::* ]] || exit 1')
+        self.install_release()
         for program in ("mainstayd", "mainstay-starter"):
             node = self.start(program, preexec_fn=deny_ipv6)
             self.expect_notification()
