@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { flushSync } from 'react-dom';
 import {
-  ApiError, Button, Card, Empty, Failure, Grid, LinkButton, Load, Notice, Page, Stack, Time,
+  ApiError, Button, Card, Empty, Failure, Grid, LinkButton, Load, Loading, Notice, Page, Stack, Time,
   href, navigate, url, useApi, useDenial, useMayTrace, useRoute,
 } from '../../kit';
 import { type Collection, type History, type RecordName, type Version, recordHref, recordPath } from './api';
@@ -88,9 +88,13 @@ export function RecordView({ name }: { name: RecordName }) {
   const mayTrace = useMayTrace();
   const [draft, setDraft] = useState<Draft>();
   const [error, setError] = useState<ApiError>();
+  const [opening, setOpening] = useState(false);
   const edit = () => {
     setError(undefined);
-    startDraft(name).then(setDraft, (thrown) => setError(thrown instanceof ApiError ? thrown : undefined));
+    setOpening(true);
+    startDraft(name)
+      .then(setDraft, (thrown) => setError(thrown instanceof ApiError ? thrown : undefined))
+      .finally(() => setOpening(false));
   };
   const saved = () => {
     // The editor must be gone first, or it would ask about its unsaved changes.
@@ -102,13 +106,14 @@ export function RecordView({ name }: { name: RecordName }) {
       {name.collection === 'orders' && newest?.value && <LinkButton href={href(['orders', name.key])}>{t.asDocument}</LinkButton>}
       {mayTrace && <LinkButton href={href(['integration', 'trace', name.key])}>{t.trace}</LinkButton>}
       {newest?.value !== undefined && !draft && <Delete name={name} version={newest.version} readOnly={readOnly} />}
-      {newest?.value !== undefined && !draft && <Button kind="primary" denied={denied} onClick={edit}>{t.edit}</Button>}
+      {newest?.value !== undefined && !draft && <Button kind="primary" denied={denied} disabled={opening} onClick={edit}>{t.edit}</Button>}
     </>
   );
   const crumbs = [{ label: t.title, href: href(['records']) }, { label: name.collection, href: href(['records', name.collection]) }];
   return (
     <Page title={name.key} crumbs={crumbs} actions={newest && actions}>
       {error && <Failure error={error} />}
+      {opening && <Loading />}
       {draft && <Editor name={name} draft={draft} newest={newest} onChange={setDraft} onSaved={saved} />}
       <Load of={head} missing={<Missing name={name} />}>
         {() => newest && <Content name={name} newest={newest} previous={previous} readOnly={readOnly} />}
