@@ -212,7 +212,7 @@ stage_old-linux() {
   [ -x build/tools/busybox ] || unpack_tool busybox-static busybox
   [ -d build/conda/glibc-2.28/x86_64-conda-linux-gnu ] ||
     step "glibc 2.28" from_conda glibc-2.28 sysroot_linux-64=2.28 "unpack that package in build/conda/glibc-2.28"
-  step "arm64: the torture hook" clang++-22 --target=aarch64-linux-gnu -std=c++23 -I. -fsyntax-only runtime/torture/hook/hook.cpp
+  step "arm64: the torture hook" clang++-22 --target=aarch64-linux-gnu -std=c++23 -I. -fsyntax-only runtime/lab/torture/hook/hook.cpp
   step "archives" release/make
   step "older systems" as_root tests/system/packages/old_linux.sh
 }

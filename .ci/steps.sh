@@ -320,6 +320,6 @@ mutation_gate() {
     build/optimized/tests/unit/actor/mainstay-actor-mutants &&
     build/optimized/tests/sim/regions/mainstay-region-mutants &&
     build/optimized/tests/unit/integration/mainstay-hub-mutants &&
-    build/optimized/tests/unit/backup/mainstay-backup-mutants &&
+    build/optimized/tests/unit/operations/backup/mainstay-backup-mutants &&
     build/optimized/tests/sim/mainstay-sim-mutants --gate --seeds $mutant_seeds_max --jobs "$(jobs)"
 }

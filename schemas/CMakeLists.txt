@@ -1,4 +1,4 @@
-# C++ readers and builders of the Cap'n Proto schemas, made in the build directory. Only runtime/wire may use them.
+# C++ readers and builders of the Cap'n Proto schemas, made in the build directory. Only runtime/replication/wire may use them.
 set(CAPNPC_SRC_PREFIX ${CMAKE_CURRENT_SOURCE_DIR})
 capnp_generate_cpp(schema_sources schema_headers log.capnp peer.capnp record.capnp)
 add_custom_target(mainstay_schema_sources DEPENDS ${schema_sources} ${schema_headers})

@@ -100,7 +100,7 @@ enum MessageType {
   readIndexReply @12;
 }
 
-# Which type uses which field: runtime/consensus/message.hpp.
+# Which type uses which field: runtime/replication/consensus/message.hpp.
 struct Message {
   type @0 :MessageType;
   reject @1 :Bool;

@@ -16,10 +16,10 @@
 #pragma once
 
 #include "actors/service_host/service_host_api.hpp"
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/metrics/registry.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapter_host {

@@ -3,11 +3,11 @@
 #include <charconv>
 #include <utility>
 
+#include "runtime/base/metrics/families.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
-#include "runtime/metrics/families.hpp"
-#include "runtime/placement/region_role.hpp"
 
 namespace mainstay::adapter_host {
 

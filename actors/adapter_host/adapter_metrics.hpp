@@ -10,10 +10,10 @@
 #include <set>
 #include <string>
 
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/integration/hub/inbound/source.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
-#include "runtime/metrics/registry.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::adapter_host {

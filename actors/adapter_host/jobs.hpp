@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "actors/adapter_host/worker.hpp"
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/metrics/registry.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapter_host {

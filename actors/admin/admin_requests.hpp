@@ -16,7 +16,7 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::admin {
 

@@ -5,7 +5,7 @@
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/doctor/collect.hpp"
+#include "runtime/operations/doctor/collect.hpp"
 
 namespace mainstay::admin {
 

@@ -21,13 +21,13 @@
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
-#include "runtime/backup/archive/key_choice.hpp"
-#include "runtime/backup/predecessor.hpp"
-#include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/recovery.hpp"
+#include "runtime/operations/backup/archive/key_choice.hpp"
+#include "runtime/operations/backup/predecessor.hpp"
+#include "runtime/operations/backup/restore/last_actions.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::services {

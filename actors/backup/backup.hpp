@@ -33,12 +33,12 @@
 #include "actors/backup/settings.hpp"
 #include "actors/backup/verifier.hpp"
 #include "actors/kit/service.hpp"
-#include "runtime/backup/archive/session.hpp"
-#include "runtime/backup/archive/sets.hpp"
-#include "runtime/backup/storage/watched_storage.hpp"
 #include "runtime/cluster/backup_cause.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/pacing.hpp"
+#include "runtime/operations/backup/archive/session.hpp"
+#include "runtime/operations/backup/archive/sets.hpp"
+#include "runtime/operations/backup/storage/watched_storage.hpp"
 
 namespace mainstay::services {
 

@@ -16,7 +16,7 @@
 
 #include "actors/backup/backup.hpp"
 #include "actors/kit/deadline.hpp"
-#include "runtime/backup/storage/directory_storage.hpp"
+#include "runtime/operations/backup/storage/directory_storage.hpp"
 
 namespace mainstay::services {
 

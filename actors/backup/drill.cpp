@@ -22,15 +22,15 @@
 #include <caf/send.hpp>
 
 #include "actors/kit/deadline.hpp"
-#include "runtime/backup/evidence.hpp"
-#include "runtime/backup/repository.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backup_listing.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/cluster/repository_name.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/operations/backup/evidence.hpp"
+#include "runtime/operations/backup/repository.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/disk_priority.hpp"
 

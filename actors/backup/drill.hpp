@@ -13,9 +13,9 @@
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
 #include "actors/kit/service.hpp"
-#include "runtime/backup/restore/rehearsal.hpp"
-#include "runtime/backup/storage/watched_storage.hpp"
 #include "runtime/integration/hub/pacing.hpp"
+#include "runtime/operations/backup/restore/rehearsal.hpp"
+#include "runtime/operations/backup/storage/watched_storage.hpp"
 
 namespace mainstay::services {
 

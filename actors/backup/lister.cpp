@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
-#include "runtime/backup/survey.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/operations/backup/survey.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::services {

@@ -13,7 +13,7 @@
 #include "actors/backup/verifier.hpp"
 #include "actors/kit/service.hpp"
 #include "runtime/cluster/backup_listing.hpp"
-#include "runtime/consensus/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::services {
 

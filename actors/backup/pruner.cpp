@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "actors/kit/deadline.hpp"
-#include "runtime/backup/repository.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/operations/backup/repository.hpp"
 #include "runtime/record/time_state.hpp"
 #include "runtime/sys/clock.hpp"
 

@@ -1,9 +1,9 @@
 // Deletes the files that a backup service's retention period (the setting `keep`) does not need. It
 // has its own thread, so it never delays log archiving. Without that setting, it does nothing.
 //
-// runtime/backup/archive/retention.hpp decides which files may go, and verifies the files that
-// replace them. A repository may be shared, so the service touches only its own cluster and the
-// clusters from which that was restored.
+// runtime/operations/backup/archive/retention.hpp decides which files may go, and verifies the
+// files that replace them. A repository may be shared, so the service touches only its own cluster
+// and the clusters from which that was restored.
 #pragma once
 
 #include <atomic>
@@ -12,7 +12,7 @@
 #include "actors/backup/background_thread.hpp"
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
-#include "runtime/backup/archive/retention.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
 
 namespace mainstay::services {
 

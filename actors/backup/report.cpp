@@ -6,7 +6,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::services {
 

@@ -10,7 +10,7 @@
 
 #include "actors/kit/service.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/consensus/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::services {
 

@@ -5,11 +5,11 @@
 #include <set>
 
 #include "actors/backup/settings.hpp"
-#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/net/remote/sftp.hpp"
+#include "runtime/operations/backup/format/catalogue.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/remote/sftp.hpp"
 #include "runtime/sys/access.hpp"
 
 namespace mainstay::services {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
 
 namespace mainstay::services {
 

@@ -1,7 +1,7 @@
 #include "actors/backup/settings.hpp"
 
-#include "runtime/backup/archive/retention.hpp"
 #include "runtime/base/definition_table.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
 
 namespace mainstay::services {
 

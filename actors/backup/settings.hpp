@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "actors/backup/schedule.hpp"
-#include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
+#include "runtime/operations/backup/storage/storage.hpp"
 
 namespace mainstay::services {
 

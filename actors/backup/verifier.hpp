@@ -17,9 +17,9 @@
 #include "actors/backup/background_thread.hpp"
 #include "actors/backup/settings.hpp"
 #include "actors/kit/service.hpp"
-#include "runtime/backup/storage/watched_storage.hpp"
-#include "runtime/backup/verification.hpp"
 #include "runtime/cluster/backup_listing.hpp"
+#include "runtime/operations/backup/storage/watched_storage.hpp"
+#include "runtime/operations/backup/verification.hpp"
 
 namespace mainstay::services {
 

@@ -17,8 +17,8 @@
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/replica/deferral.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/replica/deferral.hpp"
+#include "runtime/replication/wire/codec.hpp"
 
 namespace mainstay::gateway {
 
@@ -27,8 +27,9 @@ namespace {
 using Gathering = Inbox::Gathering;
 
 // To save work, the replica may defer replication to a node without waiting clients until its next
-// tick (runtime/replica/deferral.hpp). The gateway prevents that delay by announcing that it has
-// clients. An announcement is valid for `client_ticks`, and is repeated after half that time.
+// tick (runtime/replication/replica/deferral.hpp). The gateway prevents that delay by announcing
+// that it has clients. An announcement is valid for `client_ticks`, and is repeated after half that
+// time.
 constexpr replica::DeferralOptions deferral;
 constexpr std::uint32_t announce_ticks = deferral.client_ticks / 2;
 constexpr Millis announce_every{announce_ticks * limits::tick_ms};

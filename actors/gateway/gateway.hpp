@@ -24,12 +24,12 @@
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/replica/replica_api.hpp"
 #include "actors/storage/storage_api.hpp"
-#include "runtime/metrics/ledger.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/requests/feed_pace.hpp"
-#include "runtime/requests/read_batcher.hpp"
-#include "runtime/requests/revision_waiters.hpp"
-#include "runtime/requests/write_queues.hpp"
+#include "runtime/base/metrics/ledger.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/replication/requests/feed_pace.hpp"
+#include "runtime/replication/requests/read_batcher.hpp"
+#include "runtime/replication/requests/revision_waiters.hpp"
+#include "runtime/replication/requests/write_queues.hpp"
 
 namespace mainstay::gateway {
 

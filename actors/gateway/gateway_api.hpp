@@ -18,7 +18,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/record/types.hpp"
-#include "runtime/requests/write_class.hpp"
+#include "runtime/replication/requests/write_class.hpp"
 
 namespace mainstay::gateway {
 

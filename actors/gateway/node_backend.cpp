@@ -13,9 +13,9 @@
 #include "runtime/record/needs_space.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/schema/schema_cost.hpp"
-#include "runtime/replica/participation.hpp"
-#include "runtime/replica/version_change.hpp"
-#include "runtime/requests/command_bytes.hpp"
+#include "runtime/replication/replica/participation.hpp"
+#include "runtime/replication/replica/version_change.hpp"
+#include "runtime/replication/requests/command_bytes.hpp"
 #include "runtime/sys/random.hpp"
 
 namespace mainstay::gateway {

@@ -21,10 +21,10 @@
 #include "actors/replica/replica_api.hpp"
 #include "actors/storage/storage_api.hpp"
 #include "runtime/api/backend.hpp"
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 #include "runtime/record/schema/cost_guard.hpp"
-#include "runtime/requests/write_pace.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/requests/write_pace.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::gateway {

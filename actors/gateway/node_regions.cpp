@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "actors/gateway/node_backend.hpp"
-#include "runtime/metrics/families.hpp"
-#include "runtime/region/status.hpp"
+#include "runtime/base/metrics/families.hpp"
+#include "runtime/operations/region/status.hpp"
 
 namespace mainstay::gateway {
 

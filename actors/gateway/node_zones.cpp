@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "actors/gateway/node_backend.hpp"
+#include "runtime/base/metrics/families.hpp"
 #include "runtime/cluster/safe_stop.hpp"
 #include "runtime/cluster/zones.hpp"
-#include "runtime/doctor/survey.hpp"
-#include "runtime/metrics/families.hpp"
+#include "runtime/operations/doctor/survey.hpp"
 
 namespace mainstay::gateway {
 

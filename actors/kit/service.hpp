@@ -210,10 +210,11 @@ class Self : public caf::event_based_actor {
   // 0 to release the hold. The cluster status shows the hold.
   virtual void hold_log(std::uint64_t from) = 0;
   // Returns this node's on-disk log and records, for services that back them up (see
-  // runtime/store/row_export.hpp and LogStore::read). The service must not write to the store.
+  // runtime/replication/store/row_export.hpp and LogStore::read). The service must not write to the
+  // store.
   virtual store::NodeStore& store() = 0;
   // Signs `text` with the key of this node's certificate, as described in
-  // runtime/tls/signature.hpp. Returns "" if the node has no certificate. This function is
+  // runtime/net/tls/signature.hpp. Returns "" if the node has no certificate. This function is
   // thread-safe.
   virtual Result<std::string> sign(std::string_view text) const = 0;
 

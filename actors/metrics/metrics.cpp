@@ -5,7 +5,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
-#include "runtime/metrics/families.hpp"
+#include "runtime/base/metrics/families.hpp"
 
 namespace mainstay::metrics {
 

@@ -19,7 +19,7 @@
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/replica/replica_api.hpp"
 #include "actors/storage/storage_api.hpp"
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 
 namespace mainstay::metrics {
 

@@ -16,7 +16,7 @@
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/store/lost_writes.hpp"
+#include "runtime/replication/store/lost_writes.hpp"
 
 namespace mainstay::node {
 

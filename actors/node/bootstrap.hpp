@@ -4,7 +4,8 @@
 //
 // An empty node is a node whose data directory belongs to no cluster yet. When all configured nodes
 // are empty, the node with the lowest ID creates the cluster. It sends the others a formation
-// offer, which holds the cluster ID and the initial membership (runtime/consensus/formation.hpp).
+// offer, which holds the cluster ID and the initial membership
+// (runtime/replication/consensus/formation.hpp).
 //
 //   - An empty node creates the cluster, accepts an offer, or joins an existing cluster.
 //   - A node that is not in the membership asks to be added.
@@ -28,9 +29,9 @@
 #include "actors/kit/type_ids.hpp"
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/replica/replica_api.hpp"
-#include "runtime/consensus/formation.hpp"
-#include "runtime/consensus/restored_formation.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/consensus/formation.hpp"
+#include "runtime/replication/consensus/restored_formation.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::node {
 

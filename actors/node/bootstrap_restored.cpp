@@ -1,5 +1,5 @@
 // The part of the actor Bootstrap (bootstrap.hpp) that forms the cluster after a restore of all
-// nodes (runtime/consensus/restored_formation.hpp).
+// nodes (runtime/replication/consensus/restored_formation.hpp).
 //
 // Each restored node waits, and announces a fingerprint of its restored data to the others. When
 // all fingerprints match, the node with the lowest ID appends the first membership (the `founders`)

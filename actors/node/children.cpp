@@ -20,13 +20,13 @@
 #include "actors/kit/errors.hpp"
 #include "actors/node/actors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/base/metrics/history.hpp"
 #include "runtime/integration/canonical/ledger_indexes.hpp"
 #include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/integration/hub/name_clashes.hpp"
-#include "runtime/metrics/history.hpp"
-#include "runtime/store/commit_note.hpp"
-#include "runtime/store/lost_writes.hpp"
-#include "runtime/tls/signature.hpp"
+#include "runtime/net/tls/signature.hpp"
+#include "runtime/replication/store/commit_note.hpp"
+#include "runtime/replication/store/lost_writes.hpp"
 
 namespace mainstay::node {
 

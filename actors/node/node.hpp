@@ -16,13 +16,13 @@
 #include "actors/service_host/hosted.hpp"
 #include "runtime/api/api.hpp"
 #include "runtime/api/backend.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 #include "runtime/base/random.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/operations/upgrade/installation.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_notes.hpp"
-#include "runtime/upgrade/installation.hpp"
 
 namespace mainstay::node {
 

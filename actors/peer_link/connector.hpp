@@ -18,7 +18,7 @@
 
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/peer_link/socket.hpp"
-#include "runtime/tls/stream.hpp"
+#include "runtime/net/tls/stream.hpp"
 
 namespace mainstay::peer_link {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/upgrade/releases.hpp"
+#include "runtime/operations/upgrade/releases.hpp"
 
 namespace mainstay::peer_link {
 

@@ -8,7 +8,7 @@
 
 #include "actors/peer_link/peer_link_api.hpp"
 #include "runtime/base/ids.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::peer_link {
 

@@ -12,7 +12,7 @@
 #include "actors/kit/type_ids.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::peer_link {
 

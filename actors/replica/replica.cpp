@@ -20,7 +20,7 @@
 #include "actors/kit/errors.hpp"
 #include "actors/kit/mailbox.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/metrics/families.hpp"
+#include "runtime/base/metrics/families.hpp"
 
 namespace mainstay::replica {
 

@@ -11,9 +11,9 @@
 #include <caf/actor.hpp>
 
 #include "actors/kit/type_ids.hpp"
-#include "runtime/consensus/core.hpp"
-#include "runtime/replica/view.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/consensus/core.hpp"
+#include "runtime/replication/replica/view.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::replica {
 

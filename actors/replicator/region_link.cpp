@@ -15,7 +15,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::services {

@@ -1,6 +1,6 @@
 // The service `region`, which runs this region's end of the link to the other region (the peer).
-// All decisions are made in runtime/region, and this actor performs the HTTP calls and the commits
-// that they ask for:
+// All decisions are made in runtime/operations/region, and this actor performs the HTTP calls and
+// the commits that they ask for:
 //
 //   page      A batch of the peer's changes, which is fetched and then merged into the records.
 //   duties    The list of the adapters and services that the peer runs.
@@ -16,7 +16,7 @@
 
 #include "actors/kit/service.hpp"
 #include "actors/replicator/remote.hpp"
-#include "runtime/region/link.hpp"
+#include "runtime/operations/region/link.hpp"
 
 namespace mainstay::services {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "runtime/base/json.hpp"
-#include "runtime/http/client.hpp"
-#include "runtime/region/fault.hpp"
+#include "runtime/net/http/client.hpp"
+#include "runtime/operations/region/fault.hpp"
 
 namespace mainstay::services {
 

@@ -2,7 +2,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 
 namespace mainstay::router {
 

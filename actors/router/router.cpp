@@ -8,7 +8,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 
 namespace mainstay::router {
 

@@ -13,7 +13,7 @@
 #include "actors/kit/type_ids.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/wire/actor_frames.hpp"
+#include "runtime/replication/wire/actor_frames.hpp"
 
 namespace mainstay::router {
 

@@ -34,7 +34,7 @@
 #include "runtime/actor/checked_program.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/actor/worker.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::runner {

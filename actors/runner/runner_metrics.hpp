@@ -10,7 +10,7 @@
 
 #include "actors/kit/service.hpp"
 #include "runtime/actor/shard.hpp"
-#include "runtime/metrics/registry.hpp"
+#include "runtime/base/metrics/registry.hpp"
 
 namespace mainstay::runner {
 

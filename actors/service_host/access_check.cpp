@@ -7,7 +7,7 @@
 
 #include "runtime/base/exceptions.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/placement/access.hpp"
+#include "runtime/cluster/placement/access.hpp"
 
 namespace mainstay::service_host {
 

@@ -1,6 +1,6 @@
 // Repeats the access test of one adapter or service on this node, and keeps its latest result. The
 // test tries the share or server that the work needs, whether or not the work runs on this node.
-// runtime/placement/access.hpp compares the nodes' results.
+// runtime/cluster/placement/access.hpp compares the nodes' results.
 //
 // Each test runs on its own thread, so that a hanging mount or server stalls nothing else. No
 // further test starts until that thread has ended.
@@ -14,7 +14,7 @@
 #include <optional>
 
 #include "runtime/base/result.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_blame.hpp"
 

@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/definition_text.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/config/values.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 
 namespace mainstay::service_host {
 

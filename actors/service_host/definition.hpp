@@ -24,7 +24,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 
 namespace mainstay::actor {
 class CheckedProgram;

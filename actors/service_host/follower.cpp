@@ -18,7 +18,7 @@
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {

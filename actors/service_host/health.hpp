@@ -9,7 +9,7 @@
 #include <string>
 
 #include "runtime/base/time.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 
 namespace mainstay::service_host {
 

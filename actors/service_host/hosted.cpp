@@ -24,10 +24,10 @@
 #include "actors/service_host/temporary_error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/base/metrics/families.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/metrics/families.hpp"
-#include "runtime/placement/region_role.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/state_machine.hpp"
 

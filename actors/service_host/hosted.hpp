@@ -28,11 +28,11 @@
 #include "actors/service_host/health.hpp"
 #include "actors/service_host/service_host_api.hpp"
 #include "actors/service_host/supervision.hpp"
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/cluster/node_port.hpp"
-#include "runtime/metrics/registry.hpp"
-#include "runtime/placement/epoch.hpp"
-#include "runtime/wire/actor_frames.hpp"
+#include "runtime/cluster/placement/epoch.hpp"
+#include "runtime/replication/wire/actor_frames.hpp"
 
 namespace mainstay::service_host {
 

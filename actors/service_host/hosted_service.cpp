@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "actors/service_host/hosted.hpp"
+#include "runtime/base/metrics/families.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/service_levels.hpp"
-#include "runtime/metrics/families.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::service_host {
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/log.hpp"
-#include "runtime/placement/quarantine.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {

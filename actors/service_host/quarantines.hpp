@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/sys/crash_notes.hpp"
 

@@ -46,14 +46,14 @@
 #include "actors/service_host/quarantines.hpp"
 #include "actors/service_host/service_host_api.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/cluster/branch.hpp"
 #include "runtime/cluster/node_port.hpp"
+#include "runtime/cluster/placement/link_history.hpp"
+#include "runtime/cluster/placement/plan.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/cluster/watches.hpp"
-#include "runtime/metrics/registry.hpp"
-#include "runtime/placement/link_history.hpp"
-#include "runtime/placement/plan.hpp"
-#include "runtime/placement/region_role.hpp"
-#include "runtime/placement/rows.hpp"
 
 namespace mainstay::service_host {
 

@@ -13,7 +13,7 @@
 #include "actors/kit/supervisor.hpp"
 #include "actors/kit/type_ids.hpp"
 #include "actors/service_host/access_check.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 #include "runtime/sys/crash_blame.hpp"

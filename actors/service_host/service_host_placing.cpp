@@ -12,11 +12,11 @@
 #include <utility>
 
 #include "actors/service_host/service_host.hpp"
-#include "runtime/backup/restore/new_adapter.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/placement/access.hpp"
-#include "runtime/placement/shared_pause.hpp"
+#include "runtime/cluster/placement/access.hpp"
+#include "runtime/cluster/placement/shared_pause.hpp"
+#include "runtime/operations/backup/restore/new_adapter.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {

@@ -16,9 +16,9 @@
 
 #include "actors/service_host/instance.hpp"
 #include "actors/service_host/service_host.hpp"
+#include "runtime/base/metrics/families.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/metrics/families.hpp"
-#include "runtime/placement/quarantine.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {

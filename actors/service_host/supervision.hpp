@@ -8,8 +8,8 @@
 
 #include "actors/kit/service.hpp"
 #include "actors/service_host/definition.hpp"
+#include "runtime/base/metrics/registry.hpp"
 #include "runtime/cluster/watches.hpp"
-#include "runtime/metrics/registry.hpp"
 
 namespace mainstay::service_host {
 

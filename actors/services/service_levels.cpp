@@ -6,7 +6,7 @@
 #include "runtime/base/definition_table.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::services {
 

@@ -35,8 +35,8 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/stagger.hpp"
-#include "runtime/consensus/row_offer.hpp"
-#include "runtime/replica/majority_clock.hpp"
+#include "runtime/replication/consensus/row_offer.hpp"
+#include "runtime/replication/replica/majority_clock.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::storage {
@@ -284,8 +284,8 @@ void Applier::maintain_log() {
   compact();
   prune();
   // An upgrade needs a snapshot, from which the previous release rebuilds the records after a
-  // rollback (runtime/store/recompute.hpp). That release cannot read a snapshot whose rows are only
-  // partly converted to its format.
+  // rollback (runtime/replication/store/recompute.hpp). That release cannot read a snapshot whose
+  // rows are only partly converted to its format.
   const bool for_upgrade = shared_->upgrade_ahead && !shared_->on_trial && !shared_->disk_low &&
                            is_converted && log_.replayable_from() == 0;
   if ((shared_->snapshot_wanted || for_upgrade) && log_.lacks_snapshot()) begin_copy();

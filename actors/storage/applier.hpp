@@ -20,11 +20,11 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/storage/storage_api.hpp"
-#include "runtime/http/loop_share.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/replica/log_keeper.hpp"
-#include "runtime/store/fatal.hpp"
-#include "runtime/store/record_store.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/net/http/loop_share.hpp"
+#include "runtime/replication/replica/log_keeper.hpp"
+#include "runtime/replication/store/fatal.hpp"
+#include "runtime/replication/store/record_store.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::storage {

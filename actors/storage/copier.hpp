@@ -9,7 +9,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/storage/storage_api.hpp"
-#include "runtime/store/record_store.hpp"
+#include "runtime/replication/store/record_store.hpp"
 
 namespace mainstay::storage {
 

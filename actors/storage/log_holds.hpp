@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "runtime/base/mutant.hpp"
-#include "runtime/consensus/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::storage {
 

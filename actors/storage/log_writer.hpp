@@ -9,9 +9,9 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/storage/storage_api.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/store/fatal.hpp"
-#include "runtime/store/log_store.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/replication/store/fatal.hpp"
+#include "runtime/replication/store/log_store.hpp"
 
 namespace mainstay::storage {
 

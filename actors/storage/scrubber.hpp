@@ -12,9 +12,9 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/storage/storage_api.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::storage {
 

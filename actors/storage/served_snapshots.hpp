@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/base/time.hpp"
-#include "runtime/consensus/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::storage {
 

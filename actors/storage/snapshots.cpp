@@ -24,8 +24,8 @@
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/consensus/row_offer.hpp"
-#include "runtime/replica/row_transfer.hpp"
+#include "runtime/replication/consensus/row_offer.hpp"
+#include "runtime/replication/replica/row_transfer.hpp"
 
 namespace mainstay::storage {
 

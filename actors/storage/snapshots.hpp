@@ -22,10 +22,10 @@
 
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/storage/storage_api.hpp"
-#include "runtime/metrics/node_metrics.hpp"
-#include "runtime/replica/chunk_window.hpp"
-#include "runtime/store/copy_pace.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/replication/replica/chunk_window.hpp"
+#include "runtime/replication/store/copy_pace.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::replica {
 class RowFetch;

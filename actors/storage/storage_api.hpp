@@ -23,10 +23,10 @@
 #include "actors/storage/log_holds.hpp"
 #include "actors/storage/served_snapshots.hpp"
 #include "runtime/cluster/watches.hpp"
-#include "runtime/consensus/core.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/store/record_store.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/consensus/core.hpp"
+#include "runtime/replication/store/record_store.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::storage {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/memory.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::upgrader {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "runtime/cluster/cluster.hpp"
+#include "runtime/operations/upgrade/judge.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/upgrade/judge.hpp"
 
 namespace mainstay::upgrader {
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/log.hpp"
-#include "runtime/store/rehearsal.hpp"
+#include "runtime/replication/store/rehearsal.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/disk_priority.hpp"
 

@@ -1,6 +1,6 @@
-// Runs the rehearsal of an upgrade (runtime/store/rehearsal.hpp). The target release replays a copy
-// of this node's log in a separate process, and a background thread compares the resulting state
-// with this node's. Destroying the Rehearser cancels the rehearsal.
+// Runs the rehearsal of an upgrade (runtime/replication/store/rehearsal.hpp). The target release
+// replays a copy of this node's log in a separate process, and a background thread compares the
+// resulting state with this node's. Destroying the Rehearser cancels the rehearsal.
 #pragma once
 
 #include <atomic>
@@ -10,8 +10,8 @@
 #include <thread>
 
 #include "actors/storage/storage_api.hpp"
-#include "runtime/store/node_store.hpp"
-#include "runtime/upgrade/installation.hpp"
+#include "runtime/operations/upgrade/installation.hpp"
+#include "runtime/replication/store/node_store.hpp"
 
 namespace mainstay::upgrader {
 

@@ -15,10 +15,10 @@
 
 #include "runtime/api/backend.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/http/router.hpp"
+#include "runtime/net/http/router.hpp"
+#include "runtime/operations/upgrade/answers.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/upgrade/answers.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::upgrader {
 

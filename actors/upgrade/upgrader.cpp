@@ -28,9 +28,9 @@
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/lot_upkeep.hpp"
+#include "runtime/operations/upgrade/progress.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/random.hpp"
-#include "runtime/upgrade/progress.hpp"
 
 namespace mainstay::upgrader {
 

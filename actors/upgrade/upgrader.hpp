@@ -1,7 +1,7 @@
 // The upgrader actor performs this node's part of a rolling upgrade. One record, the plan
-// (runtime/upgrade/plan.hpp), assigns a release to each node. The actor switches this node to its
-// release, and reports the node's status in a record of its own (the node's row). On the leader, it
-// also advances the plan through its states:
+// (runtime/operations/upgrade/plan.hpp), assigns a release to each node. The actor switches this
+// node to its release, and reports the node's status in a record of its own (the node's row). On
+// the leader, it also advances the plan through its states:
 //
 //   checking    Each node checks that the target release would start.
 //   rehearsing  One node tries that release on a copy of its data.
@@ -34,11 +34,11 @@
 #include "actors/upgrade/shadow_reader.hpp"
 #include "actors/upgrade/workload_watch.hpp"
 #include "runtime/api/backend.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 #include "runtime/cluster/node_port.hpp"
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/operations/upgrade/installation.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/upgrade/installation.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::upgrader {
 

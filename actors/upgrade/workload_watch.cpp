@@ -14,9 +14,9 @@
 
 #include "actors/kit/supervisor_api.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/cluster/placement/health.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
-#include "runtime/placement/health.hpp"
-#include "runtime/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::upgrader {

@@ -11,8 +11,8 @@
 #include <string>
 
 #include "runtime/base/time.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/state.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::upgrader {
 

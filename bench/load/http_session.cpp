@@ -11,8 +11,8 @@
 #include "bench/load/answer_parser.hpp"
 #include "bench/load/dialect.hpp"
 #include "bench/load/tcp_session.hpp"
-#include "runtime/client/session.hpp"
-#include "runtime/tls/api_context.hpp"
+#include "runtime/net/client/session.hpp"
+#include "runtime/net/tls/api_context.hpp"
 
 namespace mainstay::bench {
 
@@ -22,9 +22,10 @@ namespace asio = boost::asio;
 
 constexpr std::size_t read_bytes = 16 << 10;
 
-// This class deliberately does not use runtime/client for Mainstay. That client has its own thread
-// and connection pool, which would add a cost only to Mainstay's results. Instead, every server is
-// measured with the same loop, which has one connection per client and runs on one thread.
+// This class deliberately does not use runtime/net/client for Mainstay. That client has its own
+// thread and connection pool, which would add a cost only to Mainstay's results. Instead, every
+// server is measured with the same loop, which has one connection per client and runs on one
+// thread.
 class HttpSession final : public TcpSession {
  public:
   HttpSession(asio::io_context& io, std::unique_ptr<Dialect> dialect, const std::string& endpoint,

@@ -6,7 +6,7 @@
 #include <benchmark/benchmark.h>
 
 #include "bench/micro/samples.hpp"
-#include "runtime/consensus/core.hpp"
+#include "runtime/replication/consensus/core.hpp"
 
 namespace mainstay::bench {
 namespace {

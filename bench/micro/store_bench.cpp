@@ -8,8 +8,8 @@
 
 #include "bench/micro/samples.hpp"
 #include "runtime/api/access.hpp"
-#include "runtime/store/node_store.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/store/node_store.hpp"
+#include "runtime/replication/wire/codec.hpp"
 
 namespace mainstay::bench {
 namespace {

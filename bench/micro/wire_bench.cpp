@@ -2,8 +2,8 @@
 #include <benchmark/benchmark.h>
 
 #include "bench/micro/samples.hpp"
-#include "runtime/wire/codec.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/codec.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::bench {
 namespace {

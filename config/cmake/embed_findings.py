@@ -11,7 +11,7 @@ if not table:
 findings: dict[str, list[str]] = ast.literal_eval(re.sub(r"(?m)^ *//.*", "", table[1]))
 rows = "".join("      {" + json.dumps([code, *texts], ensure_ascii=False)[1:-1] + "},\n" for code, texts in findings.items())
 pathlib.Path(sys.argv[2]).write_text(f"""// Made by config/cmake/embed_findings.py.
-#include "runtime/alerts/message.hpp"
+#include "runtime/operations/alerts/message.hpp"
 
 namespace mainstay::alerts {{
 

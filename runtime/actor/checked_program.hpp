@@ -28,7 +28,7 @@
 
 #include "runtime/actor/program_files.hpp"
 #include "runtime/actor/worker.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 
 namespace mainstay::json {
 class Fields;

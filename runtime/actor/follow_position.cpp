@@ -18,7 +18,7 @@
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/pause.hpp"
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::actor {

@@ -51,8 +51,8 @@
 #include "runtime/actor/follow.hpp"
 #include "runtime/actor/turn.hpp"
 #include "runtime/cluster/mail_order.hpp"
+#include "runtime/replication/wire/actor_frames.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/wire/actor_frames.hpp"
 
 namespace mainstay::actor {
 

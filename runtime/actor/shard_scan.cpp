@@ -31,8 +31,8 @@
 #include "runtime/actor/recovery.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/placement/quarantine.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -6,14 +6,14 @@
 #include <memory>
 #include <mutex>
 
+#include "runtime/api/oidc/provider.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/oidc/provider.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/regions/pairing.hpp"
-#include "runtime/tls/digest.hpp"
 
 namespace mainstay::api {
 

@@ -11,7 +11,7 @@
 
 #include "runtime/api/backend.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::oidc {
 class Provider;

@@ -26,9 +26,9 @@
 #include "runtime/base/percent.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/http/problem.hpp"
-#include "runtime/placement/region_role.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/cluster/placement/shards.hpp"
+#include "runtime/net/http/problem.hpp"
 #include "runtime/record/author_json.hpp"
 #include "runtime/record/rows.hpp"
 

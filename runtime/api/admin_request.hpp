@@ -5,7 +5,7 @@
 
 #include "runtime/api/backend.hpp"
 #include "runtime/base/assert.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::api {
 

@@ -1,12 +1,13 @@
-// The routes for stock, orders, recalls and search. runtime/answers computes their answers.
+// The routes for stock, orders, recalls and search. runtime/integration/answers computes their
+// answers.
 #include <algorithm>
 #include <utility>
 
-#include "runtime/answers/questions.hpp"
 #include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/answers/questions.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {

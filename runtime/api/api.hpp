@@ -10,9 +10,9 @@
 
 #include "runtime/api/backend.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/http/router.hpp"
+#include "runtime/net/http/router.hpp"
+#include "runtime/replication/wire/actor_frames.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/wire/actor_frames.hpp"
 
 namespace mainstay::events {
 class EventLog;

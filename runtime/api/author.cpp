@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/utf8.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/author_json.hpp"
 #include "runtime/record/erasure.hpp"

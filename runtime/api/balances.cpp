@@ -15,7 +15,7 @@
 #include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/unit_dimension.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::api {
 

@@ -7,9 +7,9 @@
 #include "runtime/api/nodes.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::api {
 

@@ -12,10 +12,10 @@
 #include "runtime/api/regions.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/operations/region/settle.hpp"
 #include "runtime/record/author_json.hpp"
 #include "runtime/record/erasure.hpp"
 #include "runtime/record/internal_collections.hpp"
-#include "runtime/region/settle.hpp"
 
 namespace mainstay::api {
 

@@ -14,8 +14,8 @@
 #include "runtime/api/nodes.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/doctor/collect.hpp"
-#include "runtime/doctor/diagnosis.hpp"
+#include "runtime/operations/doctor/collect.hpp"
+#include "runtime/operations/doctor/diagnosis.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {

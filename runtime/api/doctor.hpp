@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "runtime/api/api.hpp"
-#include "runtime/doctor/diagnosis.hpp"
+#include "runtime/operations/doctor/diagnosis.hpp"
 
 namespace mainstay::api {
 

@@ -8,7 +8,7 @@
 #include "runtime/api/monitoring.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/events/event_log.hpp"
+#include "runtime/operations/events/event_log.hpp"
 
 namespace mainstay::api {
 

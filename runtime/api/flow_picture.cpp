@@ -6,9 +6,9 @@
 #include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/steering.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::api {
 

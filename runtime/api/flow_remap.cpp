@@ -4,11 +4,11 @@
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/remap/remap_run.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::api {
 

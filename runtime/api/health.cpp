@@ -6,8 +6,8 @@
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/cluster/safe_stop.hpp"
-#include "runtime/doctor/alert_status.hpp"
-#include "runtime/http/problem.hpp"
+#include "runtime/net/http/problem.hpp"
+#include "runtime/operations/doctor/alert_status.hpp"
 
 namespace mainstay::api {
 

@@ -8,7 +8,7 @@
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/service_levels.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/upgrade/plan.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 
 namespace mainstay::api {
 

@@ -16,8 +16,8 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/integration/text/damage.hpp"
 #include "runtime/record/index_key.hpp"
-#include "runtime/text/damage.hpp"
 
 namespace mainstay::api {
 

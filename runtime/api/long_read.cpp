@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/answers/raw.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/reading.hpp"
+#include "runtime/integration/answers/raw.hpp"
 
 namespace mainstay::api {
 

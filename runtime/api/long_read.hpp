@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "runtime/answers/question.hpp"
 #include "runtime/api/context.hpp"
+#include "runtime/integration/answers/question.hpp"
 
 namespace mainstay::api {
 

@@ -4,8 +4,8 @@
 
 #include "runtime/api/monitoring.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/base/metrics/history.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/metrics/history.hpp"
 
 namespace mainstay::api {
 

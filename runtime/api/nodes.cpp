@@ -11,9 +11,9 @@
 #include "runtime/api/admin_request.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/doctor/action_plan.hpp"
-#include "runtime/doctor/wording.hpp"
-#include "runtime/placement/quarantine.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/operations/doctor/action_plan.hpp"
+#include "runtime/operations/doctor/wording.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

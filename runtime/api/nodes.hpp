@@ -3,8 +3,8 @@
 #pragma once
 
 #include "runtime/api/context.hpp"
-#include "runtime/doctor/findings.hpp"
-#include "runtime/doctor/survey.hpp"
+#include "runtime/operations/doctor/findings.hpp"
+#include "runtime/operations/doctor/survey.hpp"
 
 namespace mainstay::api {
 

@@ -2,7 +2,7 @@
 // user's browser. This code does no I/O. Internal to runtime/api.
 #pragma once
 
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::api {
 

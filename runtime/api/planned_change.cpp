@@ -8,12 +8,12 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/placement/health.hpp"
+#include "runtime/cluster/placement/pause.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/flow_picture.hpp"
-#include "runtime/placement/health.hpp"
-#include "runtime/placement/pause.hpp"
-#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::api {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "runtime/cluster/coded_text.hpp"
-#include "runtime/http/message.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
+#include "runtime/net/http/message.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::api {

@@ -21,26 +21,26 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/answers/filter.hpp"
-#include "runtime/answers/moves.hpp"
-#include "runtime/answers/order_moves.hpp"
 #include "runtime/api/audit.hpp"
 #include "runtime/api/author.hpp"
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/integration/answers/filter.hpp"
+#include "runtime/integration/answers/moves.hpp"
+#include "runtime/integration/answers/order_moves.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/purge/erase.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/purge.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/net/tls/digest.hpp"
+#include "runtime/operations/region/status.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/erasure.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/region/status.hpp"
-#include "runtime/tls/digest.hpp"
 
 namespace mainstay::api {
 

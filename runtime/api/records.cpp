@@ -17,7 +17,6 @@
 // behind.
 #include <algorithm>
 
-#include "runtime/answers/filter.hpp"
 #include "runtime/api/author.hpp"
 #include "runtime/api/foreign_session.hpp"
 #include "runtime/api/index_query.hpp"
@@ -27,6 +26,7 @@
 #include "runtime/api/render.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/api/writing.hpp"
+#include "runtime/integration/answers/filter.hpp"
 #include "runtime/record/author_json.hpp"
 #include "runtime/record/erasure.hpp"
 #include "runtime/record/rows.hpp"

@@ -10,8 +10,8 @@
 
 #include "runtime/api/reading.hpp"
 #include "runtime/api/regions.hpp"
-#include "runtime/region/receiver.hpp"
-#include "runtime/region/source.hpp"
+#include "runtime/operations/region/receiver.hpp"
+#include "runtime/operations/region/source.hpp"
 
 namespace mainstay::api {
 

@@ -26,10 +26,10 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
+#include "runtime/operations/region/status.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/stored_outcome.hpp"
-#include "runtime/region/status.hpp"
 
 namespace mainstay::api {
 

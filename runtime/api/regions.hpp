@@ -5,8 +5,8 @@
 #include <string>
 
 #include "runtime/api/context.hpp"
+#include "runtime/operations/region/actions.hpp"
 #include "runtime/record/regions/page.hpp"
-#include "runtime/region/actions.hpp"
 
 namespace mainstay::api {
 

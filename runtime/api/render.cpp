@@ -7,7 +7,7 @@
 #include "runtime/api/request_parts.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/http/problem.hpp"
+#include "runtime/net/http/problem.hpp"
 #include "runtime/record/entry_wording.hpp"
 
 namespace mainstay::api {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "runtime/api/backend.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::api {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "runtime/api/backend.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::api {
 

@@ -14,9 +14,9 @@
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/doctor/survey.hpp"
-#include "runtime/placement/quarantine.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/operations/doctor/survey.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

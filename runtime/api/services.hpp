@@ -7,8 +7,8 @@
 
 #include "runtime/api/context.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/cluster/placement/health.hpp"
 #include "runtime/cluster/recovery.hpp"
-#include "runtime/placement/health.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::api {

@@ -29,8 +29,8 @@
 #include "runtime/api/times.hpp"
 #include "runtime/api/tokens.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/tls/digest.hpp"
 
 namespace mainstay::api {
 

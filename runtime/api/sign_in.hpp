@@ -3,7 +3,7 @@
 #pragma once
 
 #include "runtime/api/context.hpp"
-#include "runtime/oidc/provider.hpp"
+#include "runtime/api/oidc/provider.hpp"
 
 namespace mainstay::api {
 

@@ -7,10 +7,10 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/pause.hpp"
-#include "runtime/placement/quarantine.hpp"
-#include "runtime/placement/shards.hpp"
-#include "runtime/placement/shared_pause.hpp"
+#include "runtime/cluster/placement/pause.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/cluster/placement/shards.hpp"
+#include "runtime/cluster/placement/shared_pause.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

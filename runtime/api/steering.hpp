@@ -1,6 +1,6 @@
 // Request handling that adapters and services share, because the cluster assigns both to nodes in
-// the same way (runtime/placement). It covers pausing, resuming, moving, forgetting and listing.
-// `tables` selects adapters or services. Internal to runtime/api.
+// the same way (runtime/cluster/placement). It covers pausing, resuming, moving, forgetting and
+// listing. `tables` selects adapters or services. Internal to runtime/api.
 //
 // The "placement" of an adapter or service is the row that assigns it to a node. Its "epoch" is a
 // fencing token that grows with each assignment. A function with "placed" in its name works for
@@ -15,7 +15,7 @@
 
 #include "runtime/api/context.hpp"
 #include "runtime/api/request_parts.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 
 namespace mainstay::api {
 

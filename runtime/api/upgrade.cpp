@@ -10,7 +10,7 @@
 // A dry run also returns a PlannedChange, which is only a description for the client. The functions
 // named warn_about_…() add warnings to it about the risks of going back to an older release.
 //
-// The rules are in runtime/upgrade, and this file only connects them to HTTP:
+// The rules are in runtime/operations/upgrade, and this file only connects them to HTTP:
 //
 //   upgrade::Facts        The hosts' rows, together with the cluster's voters and versions.
 //   upgrade::make_plan()  Checks that an upgrade can start, and returns its plan.
@@ -32,11 +32,11 @@
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/integration/hub/way_down.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
+#include "runtime/operations/upgrade/progress.hpp"
+#include "runtime/operations/upgrade/releases.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/upgrade/plan.hpp"
-#include "runtime/upgrade/progress.hpp"
-#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::api {
 

@@ -7,7 +7,7 @@
 #include "runtime/api/request_parts.hpp"
 #include "runtime/api/thread_backlog.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/http/problem.hpp"
+#include "runtime/net/http/problem.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state_machine.hpp"

@@ -4,7 +4,7 @@
 // Starting a drill takes three steps. isolation_of() checks that the cluster can lose the zone. A
 // "reservation" record is then committed, so that no second drill starts at the same time. Finally,
 // isolate_reserved_zone() cuts the zone off for the requested time.
-#include "runtime/doctor/zones.hpp"
+#include "runtime/operations/doctor/zones.hpp"
 
 #include <algorithm>
 
@@ -16,9 +16,9 @@
 #include "runtime/api/nodes.hpp"
 #include "runtime/api/request_parts.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/doctor/findings.hpp"
+#include "runtime/operations/doctor/findings.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/upgrade/plan.hpp"
 
 namespace mainstay::api {
 

@@ -14,10 +14,10 @@
 
 #include <dlfcn.h>
 
+#include "runtime/base/config/toml.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/config/toml.hpp"
 #include "runtime/daemon/adapter_kinds.hpp"
 #include "runtime/daemon/content_hash.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"

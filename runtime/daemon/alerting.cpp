@@ -4,15 +4,15 @@
 #include <future>
 #include <utility>
 
-#include "runtime/alerts/loader.hpp"
 #include "runtime/api/doctor.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/net/tls/api_context.hpp"
+#include "runtime/net/tls/certificates.hpp"
+#include "runtime/net/tls/digest.hpp"
+#include "runtime/net/tls/stream.hpp"
+#include "runtime/operations/alerts/loader.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/tls/api_context.hpp"
-#include "runtime/tls/certificates.hpp"
-#include "runtime/tls/digest.hpp"
-#include "runtime/tls/stream.hpp"
 
 namespace mainstay::daemon {
 

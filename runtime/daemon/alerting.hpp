@@ -1,10 +1,10 @@
-// Connects the alert notifier (runtime/alerts) to a running node.
+// Connects the alert notifier (runtime/operations/alerts) to a running node.
 #pragma once
 
-#include "runtime/alerts/notifier.hpp"
 #include "runtime/api/api.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/oidc/client.hpp"
+#include "runtime/api/oidc/client.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/operations/alerts/notifier.hpp"
 
 namespace mainstay::daemon {
 

@@ -5,18 +5,18 @@
 
 #include <unistd.h>
 
-#include "runtime/alerts/definition.hpp"
+#include "runtime/api/oidc/settings.hpp"
+#include "runtime/base/config/loopback.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/config/loopback.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/services.hpp"
 #include "runtime/integration/hub/way_down.hpp"
-#include "runtime/oidc/settings.hpp"
+#include "runtime/net/tls/api_context.hpp"
+#include "runtime/net/tls/stream.hpp"
+#include "runtime/operations/alerts/definition.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/service_unit.hpp"
-#include "runtime/tls/api_context.hpp"
-#include "runtime/tls/stream.hpp"
 
 namespace mainstay::daemon {
 

@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "runtime/http/static_files.hpp"
+#include "runtime/net/http/static_files.hpp"
 
 namespace mainstay::daemon {
 

@@ -28,6 +28,7 @@
 #include "actors/kit/network_loop.hpp"
 #include "actors/node/node.hpp"
 #include "runtime/api/api.hpp"
+#include "runtime/api/oidc/client.hpp"
 #include "runtime/api/sign_in.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/adapters.hpp"
@@ -46,10 +47,10 @@
 #include "runtime/daemon/services.hpp"
 #include "runtime/daemon/signals.hpp"
 #include "runtime/daemon/threads.hpp"
-#include "runtime/http/server.hpp"
-#include "runtime/oidc/client.hpp"
-#include "runtime/store/recompute.hpp"
-#include "runtime/store/rehearsal.hpp"
+#include "runtime/net/http/server.hpp"
+#include "runtime/operations/upgrade/installation.hpp"
+#include "runtime/replication/store/recompute.hpp"
+#include "runtime/replication/store/rehearsal.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/file.hpp"
@@ -57,7 +58,6 @@
 #include "runtime/sys/program.hpp"
 #include "runtime/sys/random.hpp"
 #include "runtime/sys/service_manager.hpp"
-#include "runtime/upgrade/installation.hpp"
 
 namespace mainstay::daemon {
 

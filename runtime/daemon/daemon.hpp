@@ -6,9 +6,9 @@
 #include <span>
 #include <string>
 
+#include "runtime/base/config/config.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/http/static_files.hpp"
+#include "runtime/net/http/static_files.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::daemon {
@@ -34,8 +34,8 @@ struct Surroundings {
 int run(const config::Config& config, const Surroundings& surroundings);
 
 // Tests this release on the copy of the data that the running node has prepared for an upgrade
-// (runtime/store/rehearsal.hpp). It runs as a separate process next to that node. Returns the exit
-// code.
+// (runtime/replication/store/rehearsal.hpp). It runs as a separate process next to that node.
+// Returns the exit code.
 int rehearse(const config::Config& config, const Surroundings& surroundings);
 
 }  // namespace mainstay::daemon

@@ -17,8 +17,8 @@
 #include <utility>
 
 #include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/text/decoder.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/text/decoder.hpp"
 
 namespace mainstay::daemon {
 

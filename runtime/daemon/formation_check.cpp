@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "actors/backup/settings.hpp"
-#include "runtime/backup/predecessor.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/operations/backup/predecessor.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::daemon {

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "actors/service_host/definition.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::daemon {

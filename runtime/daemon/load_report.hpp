@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "runtime/api/backend.hpp"
-#include "runtime/http/agent_check.hpp"
+#include "runtime/net/http/agent_check.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::daemon {

@@ -2,14 +2,14 @@
 // options.
 #include <cstdio>
 
+#include "runtime/base/config/command_line.hpp"
 #include "runtime/base/journal.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/config/command_line.hpp"
 #include "runtime/daemon/check_files.hpp"
 #include "runtime/daemon/console_files.hpp"
 #include "runtime/daemon/daemon.hpp"
 #include "runtime/daemon/signals.hpp"
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/tls/digest.hpp"
 
 namespace {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/base/metrics/families.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
-#include "runtime/metrics/families.hpp"
 
 namespace mainstay::daemon {
 

@@ -6,10 +6,10 @@
 #include <optional>
 
 #include "runtime/api/backend.hpp"
-#include "runtime/events/cluster_watch.hpp"
-#include "runtime/events/crash_watch.hpp"
-#include "runtime/events/row_watch.hpp"
-#include "runtime/metrics/sampler.hpp"
+#include "runtime/base/metrics/sampler.hpp"
+#include "runtime/operations/events/cluster_watch.hpp"
+#include "runtime/operations/events/crash_watch.hpp"
+#include "runtime/operations/events/row_watch.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::daemon {

@@ -1,7 +1,7 @@
 // Reports the process's use of CPU time, memory and file descriptors as metrics.
 #pragma once
 
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
 
 namespace mainstay::daemon {
 

@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "runtime/actor/checked_program.hpp"
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/daemon/content_hash.hpp"
 #include "runtime/daemon/definition_files.hpp"
-#include "runtime/placement/shards.hpp"
 
 namespace mainstay::daemon {
 

@@ -4,7 +4,7 @@
 #include <mutex>
 #include <utility>
 
-#include "runtime/metrics/families.hpp"
+#include "runtime/base/metrics/families.hpp"
 
 namespace mainstay::daemon {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/http/router.hpp"
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/net/http/router.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::daemon {

@@ -16,8 +16,8 @@
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
+#include "runtime/integration/text/decoder.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/text/decoder.hpp"
 
 namespace mainstay::daemon {
 

@@ -5,8 +5,8 @@
 #include <functional>
 #include <mutex>
 
-#include "runtime/http/server.hpp"
-#include "runtime/metrics/node_metrics.hpp"
+#include "runtime/base/metrics/node_metrics.hpp"
+#include "runtime/net/http/server.hpp"
 
 namespace mainstay::daemon {
 

@@ -18,7 +18,7 @@
 
 #include "actors/backup/repository_access.hpp"
 #include "actors/services/services.hpp"
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/daemon/content_hash.hpp"
 
 namespace mainstay::daemon {

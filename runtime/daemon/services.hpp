@@ -10,10 +10,10 @@
 #include "actors/kit/service.hpp"
 #include "actors/service_host/definition.hpp"
 #include "runtime/base/result.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/daemon/definition_files.hpp"
 #include "runtime/daemon/libraries.hpp"
 #include "runtime/daemon/settings_checks.hpp"
-#include "runtime/placement/shards.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_notes.hpp"
 

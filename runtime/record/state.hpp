@@ -1,5 +1,5 @@
-// The interface to the tables of the record state machine. runtime/store implements it with LMDB.
-// memory_state.hpp implements it with ordered maps, for models and tests.
+// The interface to the tables of the record state machine. runtime/replication/store implements it
+// with LMDB. memory_state.hpp implements it with ordered maps, for models and tests.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
 // The data types of the record state machine: records, commands, batches and outcomes. They are
-// plain values, which runtime/wire serializes. docs/data-model.md explains the concepts to users.
+// plain values, which runtime/replication/wire serializes. docs/data-model.md explains the concepts
+// to users.
 //
 // A record is "live" if it exists and is not deleted. "Replicated time" is the time that the leader
 // puts into each log entry, so it is the same on all replicas.

@@ -12,8 +12,8 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/client/operation_id.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/client/operation_id.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"

@@ -10,8 +10,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "runtime/client/session.hpp"
 #include "runtime/cluster/cluster_view.hpp"
+#include "runtime/net/client/session.hpp"
 #include "runtime/tool/context.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/tool.hpp"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
 
 namespace mainstay::tool {
 

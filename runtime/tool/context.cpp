@@ -9,7 +9,7 @@
 #include <optional>
 #include <sstream>
 
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/repository_settings.hpp"
 #include "runtime/tool/local_node.hpp"

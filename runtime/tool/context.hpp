@@ -19,8 +19,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/config/config.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/base/config/values.hpp"
 
 namespace mainstay::tool {
 

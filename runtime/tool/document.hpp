@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
 
 namespace mainstay::tool {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "runtime/config/values.hpp"
-#include "runtime/tls/certificates.hpp"
+#include "runtime/base/config/values.hpp"
+#include "runtime/net/tls/certificates.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/doctor/processes.hpp"
 

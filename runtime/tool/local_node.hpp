@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
 
 namespace mainstay::tool {
 

@@ -5,9 +5,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "runtime/config/command_line.hpp"
+#include "runtime/base/config/command_line.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/sys/random.hpp"
-#include "runtime/tls/digest.hpp"
 #include "runtime/tool/tool.hpp"
 
 namespace {

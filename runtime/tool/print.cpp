@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/utf8.hpp"
-#include "runtime/doctor/wording.hpp"
+#include "runtime/operations/doctor/wording.hpp"
 
 namespace mainstay::tool {
 

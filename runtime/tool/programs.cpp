@@ -4,9 +4,9 @@
 
 #include <unistd.h>
 
+#include "runtime/operations/upgrade/installation.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/tool/context.hpp"
-#include "runtime/upgrade/installation.hpp"
 
 namespace mainstay::tool {
 

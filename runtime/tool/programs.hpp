@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <string>
 
+#include "runtime/base/config/config.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/config/config.hpp"
 
 namespace mainstay::tool {
 

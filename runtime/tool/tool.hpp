@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/base/config/config.hpp"
 #include "runtime/base/random.hpp"
-#include "runtime/config/config.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::tool {

@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/operations/upgrade/releases.hpp"
 #include "runtime/record/versions/forms_differ.hpp"
-#include "runtime/upgrade/releases.hpp"
 #include "tests/next/versions.hpp"
 
 namespace mainstay::compat {

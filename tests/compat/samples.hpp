@@ -17,7 +17,7 @@ struct Sample {
   std::string bytes;  // The value as this release encodes it.
   // Decodes the given bytes as this sample's type, and encodes the result again. Equal bytes imply
   // equal values, because the encoding is deterministic and covers every field (see
-  // tests/unit/wire).
+  // tests/unit/replication/wire).
   std::function<Result<std::string>(const Bytes&)> read_and_write;
 };
 

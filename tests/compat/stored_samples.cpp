@@ -5,16 +5,16 @@
 
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/ledger.hpp"
-#include "runtime/store/byte_order.hpp"
-#include "runtime/store/identity.hpp"
-#include "runtime/store/log_journal.hpp"
-#include "runtime/store/log_store_impl.hpp"
-#include "runtime/store/record_tables.hpp"
-#include "runtime/store/sealed_meta.hpp"
+#include "runtime/replication/store/byte_order.hpp"
+#include "runtime/replication/store/identity.hpp"
+#include "runtime/replication/store/log_journal.hpp"
+#include "runtime/replication/store/log_store_impl.hpp"
+#include "runtime/replication/store/record_tables.hpp"
+#include "runtime/replication/store/sealed_meta.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/wire/codec.hpp"
 #include "tests/compat/samples.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::compat {
 

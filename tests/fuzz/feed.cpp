@@ -1,7 +1,7 @@
 #include "tests/fuzz/feed.hpp"
 
-#include "runtime/wire/codec.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/codec.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::fuzz {
 

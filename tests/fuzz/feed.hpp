@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/wire/seal.hpp"
+#include "runtime/replication/wire/seal.hpp"
 
 namespace mainstay::fuzz {
 

@@ -1,15 +1,15 @@
 #include "tests/fuzz/feed_text.hpp"
 
 #include "runtime/base/assert.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/base/config/options.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/json_validate.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/config/options.hpp"
-#include "runtime/http/request_reader.hpp"
-#include "runtime/http/router.hpp"
-#include "runtime/http/target.hpp"
-#include "runtime/text/documents.hpp"
-#include "runtime/text/table.hpp"
+#include "runtime/integration/text/documents.hpp"
+#include "runtime/integration/text/table.hpp"
+#include "runtime/net/http/request_reader.hpp"
+#include "runtime/net/http/router.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::fuzz {
 

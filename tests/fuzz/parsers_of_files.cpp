@@ -6,11 +6,11 @@
 #include "runtime/integration/edi/charset.hpp"
 #include "runtime/integration/edi/levels.hpp"
 #include "runtime/integration/edi/report.hpp"
-#include "runtime/text/decoder.hpp"
-#include "runtime/text/encoding.hpp"
-#include "runtime/workbook/cell_value.hpp"
+#include "runtime/integration/text/decoder.hpp"
+#include "runtime/integration/text/encoding.hpp"
+#include "runtime/integration/workbook/cell_value.hpp"
 #include "tests/fuzz/parsers.hpp"
-#include "tests/unit/workbook/books.hpp"
+#include "tests/unit/integration/workbook/books.hpp"
 
 namespace mainstay::fuzz {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "runtime/consensus/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::harness {
 

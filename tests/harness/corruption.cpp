@@ -11,9 +11,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "runtime/store/checkpoint.hpp"
-#include "runtime/store/identity.hpp"
-#include "runtime/store/record_tables.hpp"
+#include "runtime/replication/store/checkpoint.hpp"
+#include "runtime/replication/store/identity.hpp"
+#include "runtime/replication/store/record_tables.hpp"
 #include "tests/harness/disk_state.hpp"
 #include "tests/harness/simulation.hpp"
 

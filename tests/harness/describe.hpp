@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "runtime/consensus/core.hpp"
+#include "runtime/replication/consensus/core.hpp"
 
 namespace mainstay::harness {
 

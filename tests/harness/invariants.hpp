@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/consensus/core.hpp"
 #include "runtime/record/types.hpp"
+#include "runtime/replication/consensus/core.hpp"
 #include "tests/harness/trace.hpp"
 #include "tests/harness/violation.hpp"
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "runtime/base/assert.hpp"
-#include "runtime/consensus/core.hpp"
-#include "runtime/consensus/log_reader.hpp"
+#include "runtime/replication/consensus/core.hpp"
+#include "runtime/replication/consensus/log_reader.hpp"
 
 namespace mainstay::harness {
 

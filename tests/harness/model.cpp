@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/assert.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/harness/model_declarations.hpp"
 
 namespace mainstay::harness {

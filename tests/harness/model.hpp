@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "runtime/base/json.hpp"
-#include "runtime/consensus/types.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/types.hpp"
+#include "runtime/replication/consensus/types.hpp"
 
 namespace mainstay::harness {
 

@@ -6,7 +6,7 @@
 #include <iterator>
 #include <optional>
 
-#include "runtime/store/sealed_file.hpp"
+#include "runtime/replication/store/sealed_file.hpp"
 #include "tests/harness/simulation.hpp"
 
 namespace mainstay::harness {

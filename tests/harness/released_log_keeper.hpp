@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/replica/log_keeper.hpp"
+#include "runtime/replication/replica/log_keeper.hpp"
 #include "tests/harness/compaction.hpp"
 
 namespace mainstay::harness {

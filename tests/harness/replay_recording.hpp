@@ -1,10 +1,10 @@
-// Replays a recording of a Raft core's inputs (runtime/consensus/input_ring.hpp) on a fresh core,
-// and prints the core's reactions.
+// Replays a recording of a Raft core's inputs (runtime/replication/consensus/input_ring.hpp) on a
+// fresh core, and prints the core's reactions.
 #pragma once
 
 #include <ostream>
 
-#include "runtime/consensus/input_ring.hpp"
+#include "runtime/replication/consensus/input_ring.hpp"
 
 namespace mainstay::harness {
 

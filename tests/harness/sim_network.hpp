@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "runtime/base/random.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/replication/wire/frame.hpp"
 #include "tests/harness/scheduler.hpp"
 #include "tests/harness/trace.hpp"
 

@@ -1,5 +1,5 @@
 // The part of SimNode that handles client requests, as the gateway actor does in the daemon.
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/harness/sim_node.hpp"
 
 namespace mainstay::harness {

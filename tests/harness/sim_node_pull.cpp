@@ -1,6 +1,6 @@
 // The part of SimNode that fetches snapshots from other nodes and serves its own, as the snapshots
 // actor does in the daemon.
-#include "runtime/consensus/row_offer.hpp"
+#include "runtime/replication/consensus/row_offer.hpp"
 #include "tests/harness/sim_node.hpp"
 
 namespace mainstay::harness {

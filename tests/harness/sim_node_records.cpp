@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "runtime/record/state_hash.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/harness/audit.hpp"
 #include "tests/harness/collections.hpp"
 #include "tests/harness/outcomes.hpp"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/linearizability/linearizability.hpp"
+#include "runtime/lab/linearizability/linearizability.hpp"
 #include "tests/harness/feed_reader.hpp"
 #include "tests/harness/plan.hpp"
 #include "tests/harness/requests.hpp"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "runtime/base/random.hpp"
-#include "runtime/consensus/core.hpp"
+#include "runtime/replication/consensus/core.hpp"
 #include "tests/harness/memory_log.hpp"
 
 namespace mainstay::interaction {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/consensus/cluster_fixture.hpp"
+#include "tests/unit/replication/consensus/cluster_fixture.hpp"
 
 namespace mainstay::consensus::testing {
 namespace {

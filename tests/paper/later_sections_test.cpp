@@ -1,7 +1,7 @@
 // The Raft paper, sections 6 to 8: membership changes, log compaction, client interaction.
 #include <gtest/gtest.h>
 
-#include "tests/unit/consensus/cluster_fixture.hpp"
+#include "tests/unit/replication/consensus/cluster_fixture.hpp"
 
 namespace mainstay::consensus::testing {
 namespace {

@@ -1,7 +1,7 @@
 // The Raft paper, sections 5.3 to 5.5: log replication, safety, crashes.
 #include <gtest/gtest.h>
 
-#include "tests/unit/consensus/cluster_fixture.hpp"
+#include "tests/unit/replication/consensus/cluster_fixture.hpp"
 
 namespace mainstay::consensus::testing {
 namespace {

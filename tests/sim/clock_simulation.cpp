@@ -10,7 +10,7 @@
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
-#include "runtime/replica/majority_clock.hpp"
+#include "runtime/replication/replica/majority_clock.hpp"
 
 namespace mainstay::sim {
 

@@ -21,7 +21,7 @@ schemas      :
 runtime/base :
 runtime/sys  : runtime/base
 runtime/sys/inner : runtime/base
-runtime/wire : runtime/base schemas
+runtime/replication/wire : runtime/base schemas
 actors/kit   : runtime/base
 actors/<x>   : runtime/base runtime/sys actors/kit
 actors/node  : runtime/base actors
@@ -30,9 +30,9 @@ tests        : *
 
 const Table doors = parse_table(R"(
 caf/       : actors runtime/daemon
-lmdb.h     : runtime/store
+lmdb.h     : runtime/replication/store
 random     : runtime/sys
-boost/asio : runtime/http
+boost/asio : runtime/net/http
 curl/      :
 )");
 
@@ -97,8 +97,8 @@ INSTANTIATE_TEST_SUITE_P(
                     Sample{"doors", "actors/kit/a.cpp", "#include <random>\n"},
                     Sample{"doors", "actors/kit/a.cpp", "#include <boost/asio.hpp>\n"},
                     Sample{"doors", "actors/kit/a.cpp", "#include <boost/asio/ip/tcp.hpp>\n"},
-                    Sample{"doors", "runtime/http/a.cpp", "#include <curl/curl.h>\n"},
-                    Sample{"", "runtime/http/a.cpp", "#include <boost/asio.hpp>\n"},
+                    Sample{"doors", "runtime/net/http/a.cpp", "#include <curl/curl.h>\n"},
+                    Sample{"", "runtime/net/http/a.cpp", "#include <boost/asio.hpp>\n"},
                     Sample{"", "actors/kit/a.cpp", "#include <caf/all.hpp>\n"},
                     Sample{"", "runtime/base/a.cpp", "#include <random_other.hpp>\n"},
                     Sample{"", "tests/unit/a.cpp", "#include <lmdb.h>\n"}));
@@ -112,7 +112,7 @@ INSTANTIATE_TEST_SUITE_P(
         Sample{"captures", "actors/kit/a.cpp", "auto f = [=] { g(); };\n"},
         Sample{"captures", "actors/kit/a.cpp", "auto f = [&, x] { g(); };\n"},
         Sample{"clock", "actors/kit/a.cpp", "auto now = steady_clock::now();\n"},
-        Sample{"clock", "runtime/http/a.cpp", "auto now = std::chrono::system_clock::now();\n"},
+        Sample{"clock", "runtime/net/http/a.cpp", "auto now = std::chrono::system_clock::now();\n"},
         Sample{"random", "runtime/base/a.cpp", "random_device source;\n"},
         Sample{"random", "tests/a.cpp", "int x = rand();\n"},
         Sample{"skipped", "tests/a.cpp", "  GTEST_SKIP();\n"},
@@ -358,7 +358,7 @@ TEST(OldVersions, StayWhereLogsAreReplayed) {
                 "inline constexpr ClusterVersion version_floor = 5;\n"
                 "inline constexpr ClusterVersion old_version = 5;\n"
                 "inline constexpr ClusterVersion new_version = 6;\n"},
-               {"runtime/store/a.cpp", "bool a = v < old_version;\n"},
+               {"runtime/replication/store/a.cpp", "bool a = v < old_version;\n"},
                {"tests/unit/a.cpp", "bool a = v < old_version;\n"},
                {"runtime/api/a.cpp",
                 "bool a = v < version_floor || v < new_version || bold_version;  // old_version\n"

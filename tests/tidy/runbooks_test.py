@@ -22,7 +22,7 @@ def translations_of(page: str) -> dict[str, str]:
 
 def procedures() -> list[list[str]]:
     """The page, the English anchor, the Chinese anchor and the conditions of each row of the doctor's table."""
-    table = text_of("runtime/doctor/runbooks.cpp").split("procedures[] = {")[1].split("};")[0]
+    table = text_of("runtime/operations/doctor/runbooks.cpp").split("procedures[] = {")[1].split("};")[0]
     return [re.findall(r'"([^"]*)"', re.sub(r'"\s+"', "", row)) for row in re.findall(r"\{(.*?)\}", table, re.DOTALL)]
 
 
@@ -30,7 +30,7 @@ class RunbooksTest(unittest.TestCase):
     def test_each_condition_has_one_procedure(self) -> None:
         known = re.findall(r"^\| `([\w-]+)`", text_of("docs/doctor.md"), re.MULTILINE)
         linked = [name for *_, conditions in procedures() for name in conditions.split() if not name.startswith("certificate:")]
-        self.assertCountEqual(known, linked, "runtime/doctor/runbooks.cpp must name each condition of docs/doctor.md once")
+        self.assertCountEqual(known, linked, "runtime/operations/doctor/runbooks.cpp must name each condition of docs/doctor.md once")
 
     def test_each_procedure_exists_in_both_languages(self) -> None:
         for page, anchor, chinese_anchor, _ in procedures():

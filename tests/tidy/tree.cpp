@@ -231,7 +231,8 @@ Findings check_old_versions(const Tree& tree) {
   Findings findings;
   for (const SourceFile& file : tree) {
     if (!is_product(file) || in_folder(file.path, "runtime/record") ||
-        in_folder(file.path, "runtime/store") || in_folder(file.path, "runtime/wire"))
+        in_folder(file.path, "runtime/replication/store") ||
+        in_folder(file.path, "runtime/replication/wire"))
       continue;
     for (std::size_t i = 0; i < file.code.size(); ++i)
       for (const auto& [name, number] : versions)

@@ -1,7 +1,15 @@
 # Mirrors runtime/: runtime/x/y.cpp is tested by unit/x/y_test.cpp.
-foreach(layer base text sys workbook config consensus linearizability record cluster placement region upgrade
-        integration integration/edi wire store remote backup replica requests tls http client metrics doctor events api torture daemon tool
-        alerts actor oidc tryton)
+foreach(layer base base/config base/metrics sys
+        net/tls net/http net/remote net/client
+        record
+        replication/consensus replication/wire replication/store replication/replica replication/requests
+        cluster cluster/placement
+        actor
+        operations/region operations/upgrade operations/backup operations/doctor operations/alerts operations/events
+        api/oidc api
+        integration/text integration/workbook integration integration/edi integration/answers
+        daemon tool tryton
+        lab/linearizability lab/torture)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${layer}/CMakeLists.txt)
     add_subdirectory(${layer})
   endif()

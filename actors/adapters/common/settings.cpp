@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
 
 namespace mainstay::adapters {
 

@@ -7,8 +7,8 @@
 #include "actors/adapters/folder/folder_settings.hpp"
 #include "actors/adapters/folder/names.hpp"
 #include "runtime/integration/edi/acknowledgement.hpp"
+#include "runtime/integration/text/encoding.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/text/encoding.hpp"
 
 namespace mainstay::adapters {
 

@@ -29,7 +29,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
-#include "runtime/text/table.hpp"
+#include "runtime/integration/text/table.hpp"
 
 namespace mainstay::adapters {
 

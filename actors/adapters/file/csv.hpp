@@ -14,7 +14,7 @@
 #include "actors/adapters/file/parts.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/text/table.hpp"
+#include "runtime/integration/text/table.hpp"
 
 namespace mainstay::adapters {
 

@@ -17,8 +17,8 @@
 #include "actors/adapters/file/xlsx.hpp"
 #include "actors/adapters/folder/folder_settings.hpp"
 #include "actors/adapters/folder/names.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/config/values.hpp"
 
 namespace mainstay::adapters {
 

@@ -4,8 +4,8 @@
 
 #include "actors/adapters/file/xlsx.hpp"
 #include "runtime/base/json_items.hpp"
-#include "runtime/text/decoder.hpp"
-#include "runtime/text/encoding.hpp"
+#include "runtime/integration/text/decoder.hpp"
+#include "runtime/integration/text/encoding.hpp"
 
 namespace mainstay::adapters {
 

@@ -7,7 +7,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/mapping/reads.hpp"
-#include "runtime/text/shape.hpp"
+#include "runtime/integration/text/shape.hpp"
 
 namespace mainstay::adapters {
 

@@ -12,8 +12,8 @@
 
 #include "actors/adapters/file/csv.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
-#include "runtime/text/report_rows.hpp"
-#include "runtime/text/table.hpp"
+#include "runtime/integration/text/report_rows.hpp"
+#include "runtime/integration/text/table.hpp"
 
 namespace mainstay::adapters {
 

@@ -1,6 +1,6 @@
 #include "actors/adapters/file/xlsx.hpp"
 
-#include "runtime/workbook/workbook.hpp"
+#include "runtime/integration/workbook/workbook.hpp"
 
 namespace mainstay::adapters {
 

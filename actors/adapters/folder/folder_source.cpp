@@ -9,10 +9,10 @@
 
 #include "actors/adapters/folder/folder_doubts.hpp"
 #include "actors/adapters/folder/names.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/integration/hub/collections.hpp"
 
 namespace mainstay::adapters {

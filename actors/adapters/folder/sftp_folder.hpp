@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/adapters/folder/folder.hpp"
-#include "runtime/remote/sftp.hpp"
+#include "runtime/net/remote/sftp.hpp"
 
 namespace mainstay::adapters {
 

@@ -12,8 +12,8 @@
 
 #include "actors/adapters/common/conversions.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/http/client.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/net/http/client.hpp"
 
 namespace mainstay::adapters {
 

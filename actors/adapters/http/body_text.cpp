@@ -5,8 +5,8 @@
 #include "actors/adapters/http/links.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/text/converter.hpp"
-#include "runtime/text/decoder.hpp"
+#include "runtime/integration/text/converter.hpp"
+#include "runtime/integration/text/decoder.hpp"
 
 namespace mainstay::adapters {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::adapters {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
 
 namespace mainstay::adapters {
 

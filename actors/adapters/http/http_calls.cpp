@@ -15,7 +15,7 @@
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/login.hpp"
 #include "runtime/base/base64.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

@@ -14,7 +14,7 @@
 #include "actors/adapters/http/templates.hpp"
 #include "actors/adapters/web/transport.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {

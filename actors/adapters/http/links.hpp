@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::adapters {
 

@@ -3,9 +3,9 @@
 #include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/base64.hpp"
-#include "runtime/http/target.hpp"
-#include "runtime/tls/digest.hpp"
-#include "runtime/tls/jws.hpp"
+#include "runtime/net/http/target.hpp"
+#include "runtime/net/tls/digest.hpp"
+#include "runtime/net/tls/jws.hpp"
 
 namespace mainstay::adapters {
 

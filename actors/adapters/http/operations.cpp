@@ -19,7 +19,7 @@
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

@@ -16,11 +16,11 @@
 #include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "actors/adapters/http/templates.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/http_date.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/config/values.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

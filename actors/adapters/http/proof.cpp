@@ -25,7 +25,7 @@
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/ascii.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

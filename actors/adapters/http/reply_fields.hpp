@@ -5,7 +5,7 @@
 #include <string>
 
 #include "runtime/base/json.hpp"
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
 
 namespace mainstay::adapters {
 

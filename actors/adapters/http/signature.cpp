@@ -10,9 +10,9 @@
 #include "runtime/base/hex.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/random.hpp"
-#include "runtime/tls/digest.hpp"
 
 namespace mainstay::adapters {
 

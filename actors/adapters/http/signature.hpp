@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/base/time.hpp"
-#include "runtime/http/message.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::adapters {
 

@@ -1,6 +1,6 @@
 #include "actors/adapters/http/templates.hpp"
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "actors/adapters/http/signature.hpp"
-#include "runtime/http/server.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/net/http/server.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {

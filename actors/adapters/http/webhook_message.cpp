@@ -7,8 +7,8 @@
 #include "actors/adapters/http/body_text.hpp"
 #include "actors/adapters/http/signature.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/http/gzip.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/gzip.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::adapters {
 

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "actors/adapters/http/webhook.hpp"
-#include "runtime/http/message.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/net/http/message.hpp"
 
 namespace mainstay::adapters {
 

@@ -10,7 +10,7 @@
 #include "runtime/base/hex.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/http/gzip.hpp"
+#include "runtime/net/http/gzip.hpp"
 
 // The generated protobuf code does not compile cleanly with our warning flags.
 #pragma GCC diagnostic push

@@ -23,11 +23,11 @@
 
 #include "actors/adapters/tryton/values.hpp"
 #include "actors/adapters/web/transport.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/config/values.hpp"
-#include "runtime/http/client.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/net/http/client.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters::tryton {

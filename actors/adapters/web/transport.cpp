@@ -6,8 +6,8 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/hex.hpp"
 #include "runtime/base/percent.hpp"
-#include "runtime/http/gzip.hpp"
-#include "runtime/remote/curl_handle.hpp"
+#include "runtime/net/http/gzip.hpp"
+#include "runtime/net/remote/curl_handle.hpp"
 
 namespace mainstay::adapters {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "actors/adapters/common/settings.hpp"
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
 
 namespace mainstay::remote {
 class CurlHandle;

@@ -4,10 +4,10 @@
 
 #include "actors/adapters/web/transport.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/url.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/net/tls/api_context.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/tls/api_context.hpp"
 
 namespace mainstay::adapters {
 

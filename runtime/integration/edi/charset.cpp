@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "runtime/base/utf8.hpp"
-#include "runtime/text/decoder.hpp"
-#include "runtime/text/encoding.hpp"
+#include "runtime/integration/text/decoder.hpp"
+#include "runtime/integration/text/encoding.hpp"
 
 namespace mainstay::edi {
 

@@ -12,8 +12,9 @@
 
 namespace mainstay::edi {
 
-// Returns the character set for a UNB syntax identifier, under the name that runtime/text uses. For
-// example, "UNOC" gives "iso-8859-1". Returns "" for an identifier that ISO 9735 does not define.
+// Returns the character set for a UNB syntax identifier, under the name that
+// runtime/integration/text uses. For example, "UNOC" gives "iso-8859-1". Returns "" for an
+// identifier that ISO 9735 does not define.
 std::string encoding_of(std::string_view syntax_identifier);
 
 // Decodes a file to UTF-8, and rejoins segments that were split across lines. The character set

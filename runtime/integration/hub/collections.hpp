@@ -24,8 +24,8 @@
 
 #include <vector>
 
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/integration/canonical/collections.hpp"
-#include "runtime/placement/rows.hpp"
 
 namespace mainstay::integration {
 

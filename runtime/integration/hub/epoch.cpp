@@ -1,6 +1,6 @@
 #include "runtime/integration/hub/epoch.hpp"
 
-#include "runtime/placement/epoch.hpp"
+#include "runtime/cluster/placement/epoch.hpp"
 
 namespace mainstay::integration {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "runtime/base/json_fields.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
-#include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
 

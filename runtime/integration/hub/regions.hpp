@@ -6,10 +6,10 @@
 
 #include <string>
 
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/placement/region_role.hpp"
 #include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::integration {

@@ -32,6 +32,8 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/placement/pause.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
@@ -40,8 +42,6 @@
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/placement/pause.hpp"
-#include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
 

@@ -1,7 +1,7 @@
 // The cluster version is a replicated number that determines which formats may be written to the
 // log and the records. Every log begins at version 1, and a new cluster changes to the newest
 // version (docs/formats/cluster-version.md). This header defines how a version affects records.
-// runtime/store stores the number and converts the stored data.
+// runtime/replication/store stores the number and converts the stored data.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@
 #include "runtime/actor/attached_worker.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

@@ -12,7 +12,7 @@
 
 #include "runtime/actor/attached_worker.hpp"
 #include "runtime/actor/worker.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/tool/actor/actor_commands.hpp"
 #include "runtime/tool/actor/kind_installation.hpp"
 #include "runtime/tool/actor/local_cluster.hpp"

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/config/command_line.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/config/command_line.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/sys/access.hpp"
 #include "runtime/sys/directory_lock.hpp"
 #include "runtime/sys/links.hpp"

@@ -15,8 +15,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/survey.hpp"
-#include "runtime/store/row_export.hpp"
+#include "runtime/operations/backup/survey.hpp"
+#include "runtime/replication/store/row_export.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/backup/backup_log.hpp"

@@ -10,12 +10,12 @@
 #include <set>
 
 #include "actors/backup/settings.hpp"
-#include "runtime/alerts/definition.hpp"
+#include "runtime/api/oidc/settings.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/config/toml.hpp"
-#include "runtime/oidc/settings.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
+#include "runtime/operations/alerts/definition.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/survey.hpp"
+#include "runtime/operations/backup/survey.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/print.hpp"
 

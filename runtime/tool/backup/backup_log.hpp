@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/operations/backup/restore/rebuild_plan.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

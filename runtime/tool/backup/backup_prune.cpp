@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/backup/archive/retention.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/print.hpp"

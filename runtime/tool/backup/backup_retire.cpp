@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "runtime/backup/retirement.hpp"
+#include "runtime/operations/backup/retirement.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/print.hpp"

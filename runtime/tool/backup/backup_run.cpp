@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/config/values.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/config/values.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/planned_action.hpp"
 

@@ -2,10 +2,10 @@
 
 #include <numeric>
 
-#include "runtime/backup/format/catalogue.hpp"
-#include "runtime/backup/restore/rebuild.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/operations/backup/format/catalogue.hpp"
+#include "runtime/operations/backup/restore/rebuild.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/restore/restore_time.hpp"

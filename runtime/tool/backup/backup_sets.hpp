@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/format/set.hpp"
-#include "runtime/store/row_export.hpp"
+#include "runtime/operations/backup/format/set.hpp"
+#include "runtime/replication/store/row_export.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

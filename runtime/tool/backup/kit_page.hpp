@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/storage/storage.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
+#include "runtime/operations/backup/storage/storage.hpp"
 
 namespace mainstay::tool {
 

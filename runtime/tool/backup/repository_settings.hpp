@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "runtime/backup/storage/storage.hpp"
+#include "runtime/operations/backup/storage/storage.hpp"
 
 namespace mainstay::tool {
 

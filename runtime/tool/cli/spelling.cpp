@@ -4,7 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/tool/cli/command_text.hpp"
 
 namespace mainstay::tool {

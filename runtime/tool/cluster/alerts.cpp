@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/alerts/delivery.hpp"
+#include "runtime/operations/alerts/delivery.hpp"
 
 namespace mainstay::tool {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/client/session.hpp"
 #include "runtime/cluster/cluster_view.hpp"
+#include "runtime/net/client/session.hpp"
 #include "runtime/tool/document.hpp"
 
 namespace mainstay::tool {

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/restore/log_time.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/operations/backup/restore/log_time.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 

@@ -9,7 +9,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/cluster/sla_report.hpp"
-#include "runtime/doctor/wording.hpp"
+#include "runtime/operations/doctor/wording.hpp"
 
 namespace mainstay::tool {
 

@@ -1,7 +1,7 @@
 // Plans a drain, a leadership transfer or a membership change for --dry-run.
 #pragma once
 
-#include "runtime/doctor/action_plan.hpp"
+#include "runtime/operations/doctor/action_plan.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 
 namespace mainstay::tool {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/steering.hpp"

@@ -8,7 +8,7 @@
 
 #include "runtime/cluster/node_report.hpp"
 #include "runtime/cluster/zones.hpp"
-#include "runtime/doctor/wording.hpp"
+#include "runtime/operations/doctor/wording.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/cluster/status_summary.hpp"

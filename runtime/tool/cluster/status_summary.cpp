@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/doctor/diagnosis.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
+#include "runtime/operations/doctor/diagnosis.hpp"
 #include "runtime/tool/cluster/upgrade.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/region/region_status.hpp"

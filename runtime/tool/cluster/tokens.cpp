@@ -12,8 +12,8 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/http/target.hpp"
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/http/target.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 

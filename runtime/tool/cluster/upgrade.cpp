@@ -21,12 +21,12 @@
 
 #include <fmt/format.h>
 
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
+#include "runtime/operations/upgrade/progress.hpp"
+#include "runtime/operations/upgrade/releases.hpp"
 #include "runtime/tool/lab/torture.hpp"
 #include "runtime/tool/planned_action.hpp"
-#include "runtime/upgrade/plan.hpp"
-#include "runtime/upgrade/progress.hpp"
-#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::tool {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "runtime/base/url.hpp"
-#include "runtime/tls/certificates.hpp"
+#include "runtime/net/tls/certificates.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 

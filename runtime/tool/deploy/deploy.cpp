@@ -20,7 +20,7 @@
 
 #include <algorithm>
 
-#include "runtime/backup/archive/retention.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
 #include "runtime/tool/deploy/site_client.hpp"

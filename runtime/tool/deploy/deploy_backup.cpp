@@ -13,9 +13,9 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/format/keys.hpp"
-#include "runtime/backup/lineage.hpp"
 #include "runtime/cluster/repository_name.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
+#include "runtime/operations/backup/lineage.hpp"
 #include "runtime/sys/program.hpp"
 #include "runtime/tool/backup/repository_settings.hpp"
 #include "runtime/tool/deploy/deploy_host.hpp"

@@ -2,7 +2,7 @@
 // definitions in the deployment directory, after define_backup() has written the backup service.
 #include <algorithm>
 
-#include "runtime/backup/format/keys.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"

@@ -9,11 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "runtime/net/tls/certificates.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
-#include "runtime/tls/certificates.hpp"
-#include "runtime/tls/digest.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"

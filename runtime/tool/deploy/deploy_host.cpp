@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <sstream>
 
+#include "runtime/lab/torture/process.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
 #include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/scratch.hpp"
-#include "runtime/torture/process.hpp"
 
 namespace mainstay::tool {
 

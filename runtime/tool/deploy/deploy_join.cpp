@@ -28,7 +28,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/placement/pause.hpp"
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/tool/deploy/deploy_arbiter.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"

@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/format/catalogue.hpp"
+#include "runtime/operations/backup/format/catalogue.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/site_client.hpp"

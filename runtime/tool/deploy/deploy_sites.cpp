@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/doctor/zones.hpp"
+#include "runtime/operations/doctor/zones.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/new_file.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "runtime/tls/certificates.hpp"
+#include "runtime/net/tls/certificates.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/deploy/deployed_site.hpp"
 

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/base/config/toml.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/config/toml.hpp"
 #include "runtime/tool/deploy/deployed_site.hpp"
 
 namespace mainstay::tool {

@@ -4,13 +4,13 @@
 
 #include <sys/stat.h>
 
+#include "runtime/base/config/toml.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/config/toml.hpp"
+#include "runtime/net/tls/certificates.hpp"
+#include "runtime/net/tls/stream.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/service_unit.hpp"
-#include "runtime/tls/certificates.hpp"
-#include "runtime/tls/stream.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/doctor/data_directory.hpp"
 #include "runtime/tool/doctor/processes.hpp"

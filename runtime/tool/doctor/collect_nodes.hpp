@@ -2,7 +2,7 @@
 // /readyz and /metrics from every node twice, so that the doctor can detect changes.
 #pragma once
 
-#include "runtime/doctor/collect.hpp"
+#include "runtime/operations/doctor/collect.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/doctor/evidence.hpp"
 

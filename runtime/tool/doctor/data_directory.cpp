@@ -8,8 +8,8 @@
 #include <sys/statfs.h>
 #include <unistd.h>
 
-#include "runtime/store/identity.hpp"
-#include "runtime/store/lost_writes.hpp"
+#include "runtime/replication/store/identity.hpp"
+#include "runtime/replication/store/lost_writes.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/doctor/processes.hpp"
 

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "runtime/doctor/diagnosis.hpp"
+#include "runtime/operations/doctor/diagnosis.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/doctor/collect_host.hpp"

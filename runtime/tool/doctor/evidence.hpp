@@ -1,8 +1,8 @@
-// The tool uses the same checks as the node, from the library runtime/doctor. This header makes
-// that library's names available to the tool's own collectors and conditions.
+// The tool uses the same checks as the node, from the library runtime/operations/doctor. This
+// header makes that library's names available to the tool's own collectors and conditions.
 #pragma once
 
-#include "runtime/doctor/evidence.hpp"
+#include "runtime/operations/doctor/evidence.hpp"
 
 namespace mainstay::tool::doctor {
 

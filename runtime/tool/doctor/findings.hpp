@@ -1,12 +1,12 @@
-// The conditions that `mainstay doctor` checks. These are the conditions of runtime/doctor, and the
-// checks of the local host.
+// The conditions that `mainstay doctor` checks. These are the conditions of
+// runtime/operations/doctor, and the checks of the local host.
 #pragma once
 
 #include <span>
 #include <string>
 #include <vector>
 
-#include "runtime/doctor/findings.hpp"
+#include "runtime/operations/doctor/findings.hpp"
 #include "runtime/tool/doctor/evidence.hpp"
 
 namespace mainstay::tool::doctor {

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <string>
 
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
 
 namespace mainstay::tool::doctor {
 

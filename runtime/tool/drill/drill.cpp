@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "runtime/backup/evidence.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/tls/signature.hpp"
+#include "runtime/net/tls/signature.hpp"
+#include "runtime/operations/backup/evidence.hpp"
 #include "runtime/tool/configuration.hpp"
 
 namespace mainstay::tool {

@@ -1,6 +1,6 @@
 // Implements `mainstay drill pitr`, which tests point-in-time recovery in the same way as the
 // nightly `drill` service. The code calls a point in time a "moment".
-#include "runtime/backup/restore/rehearsal.hpp"
+#include "runtime/operations/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/drill/drill.hpp"

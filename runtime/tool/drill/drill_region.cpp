@@ -15,8 +15,8 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ids.hpp"
-#include "runtime/http/target.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/planned_action.hpp"

@@ -10,11 +10,12 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/lab/torture/lab.hpp"
+#include "runtime/net/tls/digest.hpp"
+#include "runtime/operations/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
-#include "runtime/tls/digest.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/configuration.hpp"
@@ -24,7 +25,6 @@
 #include "runtime/tool/programs.hpp"
 #include "runtime/tool/restore/restore_cluster.hpp"
 #include "runtime/tool/scratch.hpp"
-#include "runtime/torture/lab.hpp"
 
 namespace mainstay::tool {
 

@@ -18,7 +18,7 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/held_signals.hpp"

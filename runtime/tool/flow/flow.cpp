@@ -13,8 +13,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/answers/sheet.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/integration/answers/sheet.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/flow/asked_command.hpp"
 #include "runtime/tool/flow/flow_factors.hpp"

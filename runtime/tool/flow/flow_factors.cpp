@@ -1,6 +1,6 @@
 #include "runtime/tool/flow/flow_factors.hpp"
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 

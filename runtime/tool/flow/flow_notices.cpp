@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "runtime/http/target.hpp"
 #include "runtime/integration/hub/commit.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 

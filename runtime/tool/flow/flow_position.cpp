@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/flow/asked_command.hpp"
 #include "runtime/tool/print.hpp"
 

@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "runtime/http/target.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/remap/remap_run.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/print.hpp"
 

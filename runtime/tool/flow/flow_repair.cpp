@@ -1,7 +1,7 @@
 #include "runtime/tool/flow/flow_repair.hpp"
 
-#include "runtime/http/target.hpp"
 #include "runtime/integration/hub/reconcile/repair_plan.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::tool {
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

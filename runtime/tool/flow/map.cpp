@@ -20,9 +20,9 @@
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 #include "runtime/integration/mapping/reads.hpp"
+#include "runtime/integration/text/decoder.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
-#include "runtime/text/decoder.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

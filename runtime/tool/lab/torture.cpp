@@ -15,12 +15,12 @@
 
 #include <fmt/format.h>
 
+#include "runtime/lab/torture/accounts.hpp"
+#include "runtime/lab/torture/open_image.hpp"
+#include "runtime/lab/torture/process.hpp"
+#include "runtime/lab/torture/report.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/programs.hpp"
-#include "runtime/torture/accounts.hpp"
-#include "runtime/torture/open_image.hpp"
-#include "runtime/torture/process.hpp"
-#include "runtime/torture/report.hpp"
 
 namespace mainstay::tool {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/lab/torture/torture.hpp"
 #include "runtime/tool/commands.hpp"
-#include "runtime/torture/torture.hpp"
 
 namespace mainstay::tool {
 

@@ -21,9 +21,9 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "runtime/answers/effects.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/integration/answers/effects.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

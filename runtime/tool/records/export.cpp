@@ -19,14 +19,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/answers/sheet.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_envelope.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/integration/answers/sheet.hpp"
 #include "runtime/integration/mapping/exact.hpp"
+#include "runtime/integration/text/table.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
-#include "runtime/text/table.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/answers.hpp"

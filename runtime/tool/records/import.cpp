@@ -14,8 +14,8 @@
 #include <fmt/ranges.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/ids.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/import_schema.hpp"

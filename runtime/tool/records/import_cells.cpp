@@ -14,7 +14,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/integration/mapping/exact.hpp"
-#include "runtime/text/damage.hpp"
+#include "runtime/integration/text/damage.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/import_schema.hpp"

@@ -7,7 +7,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/mapping/signs.hpp"
-#include "runtime/text/table.hpp"
+#include "runtime/integration/text/table.hpp"
 
 namespace mainstay::tool {
 

@@ -10,15 +10,15 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/integration/text/damage.hpp"
+#include "runtime/integration/text/header.hpp"
+#include "runtime/integration/text/row.hpp"
+#include "runtime/integration/text/shape.hpp"
+#include "runtime/integration/workbook/workbook.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
-#include "runtime/text/damage.hpp"
-#include "runtime/text/header.hpp"
-#include "runtime/text/row.hpp"
-#include "runtime/text/shape.hpp"
 #include "runtime/tool/records/import_schema.hpp"
 #include "runtime/tool/records/import_source.hpp"
-#include "runtime/workbook/workbook.hpp"
 
 namespace mainstay::tool {
 

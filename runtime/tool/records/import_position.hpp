@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "runtime/base/config/config.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/config/config.hpp"
 
 namespace mainstay::tool {
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/tool/print.hpp"
 

@@ -21,11 +21,11 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/violation.hpp"
+#include "runtime/integration/text/shape.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/text/shape.hpp"
 
 namespace mainstay::tool {
 

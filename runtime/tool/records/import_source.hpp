@@ -6,10 +6,10 @@
 #include <optional>
 #include <variant>
 
+#include "runtime/integration/text/documents.hpp"
+#include "runtime/integration/text/report_rows.hpp"
+#include "runtime/integration/text/table.hpp"
 #include "runtime/record/declaration.hpp"
-#include "runtime/text/documents.hpp"
-#include "runtime/text/report_rows.hpp"
-#include "runtime/text/table.hpp"
 #include "runtime/tool/records/import_findings.hpp"
 #include "runtime/tool/records/import_numbers.hpp"
 #include "runtime/tool/records/import_position.hpp"

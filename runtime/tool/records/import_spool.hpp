@@ -4,7 +4,7 @@
 
 #include <tuple>
 
-#include "runtime/workbook/spool.hpp"
+#include "runtime/integration/workbook/spool.hpp"
 
 namespace mainstay::tool {
 

@@ -4,7 +4,7 @@
 #include <ostream>
 
 #include "runtime/base/limits.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/answers.hpp"

@@ -1,6 +1,6 @@
 // The commands `mainstay op status` and `mainstay op fence`, which look up or cancel a write by its
 // idempotency key. `mainstay operation` is an alias of `op status`.
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

@@ -17,8 +17,8 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/http/target.hpp"
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/http/target.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"

@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/config/values.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/base/config/values.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"

@@ -24,7 +24,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/decimal.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/print.hpp"
 

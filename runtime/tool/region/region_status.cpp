@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/doctor/wording.hpp"
+#include "runtime/operations/doctor/wording.hpp"
 #include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {

@@ -13,15 +13,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/backup/lineage.hpp"
-#include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/consensus/restored_formation.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/operations/backup/lineage.hpp"
+#include "runtime/operations/backup/restore/undone_log.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/store/row_import.hpp"
+#include "runtime/replication/consensus/restored_formation.hpp"
+#include "runtime/replication/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/configuration.hpp"

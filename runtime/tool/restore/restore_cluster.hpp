@@ -1,7 +1,7 @@
 // Restores a backup into the data directory of a node of a new cluster.
 #pragma once
 
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
 
 namespace mainstay::backup {

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "runtime/store/row_import.hpp"
+#include "runtime/replication/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/tool/doctor/processes.hpp"

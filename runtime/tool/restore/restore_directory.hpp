@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
 
 namespace mainstay::tool {

@@ -8,7 +8,7 @@
 
 #include "runtime/actor/follow.hpp"
 #include "runtime/actor/follow_position.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"

@@ -18,10 +18,10 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/restore/log_time.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
+#include "runtime/operations/backup/restore/log_time.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/cluster/cluster_time.hpp"
 #include "runtime/tool/commands.hpp"

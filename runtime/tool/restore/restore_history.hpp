@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/operations/backup/restore/rebuild_plan.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

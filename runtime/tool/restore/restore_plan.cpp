@@ -14,8 +14,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/backup/lineage.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/operations/backup/lineage.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/restore/restore_tokens.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "runtime/backup/restore/plan_file.hpp"
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/operations/backup/restore/plan_file.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
 #include "runtime/tool/restore/restore_take_over.hpp"
 

@@ -10,13 +10,13 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/coded_text.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/config/values.hpp"
+#include "runtime/operations/backup/restore/undone_log.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/planned_action.hpp"

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/restore/rescue.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/store/damage.hpp"
+#include "runtime/operations/backup/restore/rescue.hpp"
+#include "runtime/replication/store/damage.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/held_signals.hpp"

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "runtime/backup/storage/storage.hpp"
-#include "runtime/store/row_export.hpp"
+#include "runtime/operations/backup/storage/storage.hpp"
+#include "runtime/replication/store/row_export.hpp"
 
 namespace mainstay::tool {
 

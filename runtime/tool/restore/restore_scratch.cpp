@@ -1,6 +1,6 @@
 #include "runtime/tool/restore/restore_scratch.hpp"
 
-#include "runtime/consensus/formation.hpp"
+#include "runtime/replication/consensus/formation.hpp"
 #include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/scratch.hpp"
 

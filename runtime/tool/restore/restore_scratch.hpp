@@ -6,7 +6,7 @@
 #include <string>
 
 #include "runtime/record/state.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
 
 namespace mainstay::tool {

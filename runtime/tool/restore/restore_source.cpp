@@ -17,8 +17,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/backup/survey.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/operations/backup/survey.hpp"
 #include "runtime/tool/restore/restore_time.hpp"
 
 namespace mainstay::tool {

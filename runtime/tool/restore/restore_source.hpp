@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "runtime/backup/restore/rebuild.hpp"
+#include "runtime/operations/backup/restore/rebuild.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"

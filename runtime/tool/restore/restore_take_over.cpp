@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/http/target.hpp"
-#include "runtime/placement/pause.hpp"
+#include "runtime/cluster/placement/pause.hpp"
+#include "runtime/net/http/target.hpp"
 
 namespace mainstay::tool {
 

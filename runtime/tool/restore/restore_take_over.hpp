@@ -3,8 +3,8 @@
 // on this host, so that a restore can pause them.
 #pragma once
 
-#include "runtime/backup/restore/last_actions.hpp"
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/operations/backup/restore/last_actions.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

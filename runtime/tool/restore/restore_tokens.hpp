@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "runtime/backup/restore/plan_file.hpp"
-#include "runtime/backup/restore/undone_log.hpp"
-#include "runtime/config/config.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/operations/backup/restore/plan_file.hpp"
+#include "runtime/operations/backup/restore/undone_log.hpp"
 #include "runtime/tool/commands.hpp"
 
 namespace mainstay::tool {

@@ -4,7 +4,7 @@
 
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
-#include "tests/unit/doctor/three_nodes.hpp"
+#include "tests/unit/operations/doctor/three_nodes.hpp"
 
 namespace mainstay::admin {
 namespace {

@@ -1,11 +1,11 @@
-#include "runtime/backup/archive/archiver.hpp"
+#include "runtime/operations/backup/archive/archiver.hpp"
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/operations/backup/restore/rebuild_plan.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "tests/actor/backup/memory_storage.hpp"
-#include "tests/unit/store/store_fixture.hpp"
+#include "tests/unit/replication/store/store_fixture.hpp"
 
 namespace mainstay::services {
 namespace {

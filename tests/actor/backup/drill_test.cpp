@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "actors/backup/backup.hpp"
-#include "runtime/backup/format/segment.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/operations/backup/format/segment.hpp"
 #include "tests/actor/backup/service_fixture.hpp"
 
 namespace mainstay::services {

@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <list>
 
-#include "runtime/backup/archive/mark.hpp"
-#include "runtime/backup/archive/retention.hpp"
-#include "runtime/backup/lineage.hpp"
-#include "runtime/backup/restore/last_actions.hpp"
-#include "runtime/backup/retirement.hpp"
+#include "runtime/operations/backup/archive/mark.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
+#include "runtime/operations/backup/lineage.hpp"
+#include "runtime/operations/backup/restore/last_actions.hpp"
+#include "runtime/operations/backup/retirement.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
 #include "tests/harness/effort.hpp"
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/backup/storage/storage.hpp"
+#include "runtime/operations/backup/storage/storage.hpp"
 
 namespace mainstay::services {
 

@@ -6,12 +6,12 @@
 // repository. The same must hold for every earlier entry, and the restored records must equal the
 // cluster's records at that entry.
 #include "actors/backup/backup.hpp"
-#include "runtime/backup/repository.hpp"
-#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/operations/backup/repository.hpp"
+#include "runtime/operations/backup/restore/rebuild.hpp"
 #include "tests/actor/backup/service_fixture.hpp"
 #include "tests/harness/effort.hpp"
-#include "tests/unit/store/random_commands.hpp"
+#include "tests/unit/replication/store/random_commands.hpp"
 
 namespace mainstay::services {
 namespace {

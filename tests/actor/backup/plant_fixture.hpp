@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "actors/backup/backup.hpp"
-#include "runtime/backup/restore/rebuild.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/operations/backup/restore/rebuild.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/actor/backup/service_fixture.hpp"
 
 namespace mainstay::services {

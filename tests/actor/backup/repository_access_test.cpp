@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
-#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/operations/backup/format/catalogue.hpp"
 #include "tests/actor/backup/service_fixture.hpp"
 
 namespace mainstay::services {

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "runtime/backup/archive/retention.hpp"
-#include "runtime/placement/pause.hpp"
+#include "runtime/cluster/placement/pause.hpp"
+#include "runtime/operations/backup/archive/retention.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
 #include "tests/harness/effort.hpp"
 

@@ -10,7 +10,7 @@
 
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/sys/clock.hpp"
-#include "tests/unit/store/store_fixture.hpp"
+#include "tests/unit/replication/store/store_fixture.hpp"
 
 namespace mainstay::services {
 

@@ -2,9 +2,9 @@
 // nothing, and a retention period deletes only what is not needed.
 #include <gmock/gmock.h>
 
-#include "runtime/backup/predecessor.hpp"
-#include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/cluster/recovery.hpp"
+#include "runtime/operations/backup/predecessor.hpp"
+#include "runtime/operations/backup/restore/undone_log.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
 
 namespace mainstay::services {

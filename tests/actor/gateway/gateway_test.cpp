@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 
 namespace mainstay::gateway {

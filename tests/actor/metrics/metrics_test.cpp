@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/metrics/families.hpp"
+#include "runtime/base/metrics/families.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 
 namespace mainstay::metrics {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/store/lost_writes.hpp"
+#include "runtime/replication/store/lost_writes.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 
 namespace mainstay::node {

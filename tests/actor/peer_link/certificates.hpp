@@ -6,10 +6,10 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/net/tls/certificates.hpp"
+#include "runtime/net/tls/stream.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/tls/certificates.hpp"
-#include "runtime/tls/stream.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::peer_link {
 

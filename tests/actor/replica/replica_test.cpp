@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "runtime/base/assert.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "runtime/sys/file.hpp"
-#include "runtime/wire/codec.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/harness/memory_log.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/placement/rows.hpp"
-#include "runtime/wire/frame.hpp"
+#include "runtime/cluster/placement/rows.hpp"
+#include "runtime/replication/wire/frame.hpp"
 
 namespace mainstay::router {
 namespace {

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "actors/service_host/hosted.hpp"
-#include "runtime/placement/quarantine.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"

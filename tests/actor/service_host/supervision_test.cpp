@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/service_host/instance.hpp"
-#include "runtime/placement/region_role.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "tests/actor/service_host/host_fixture.hpp"

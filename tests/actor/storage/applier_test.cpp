@@ -9,7 +9,7 @@
 
 #include "actors/storage/copier.hpp"
 #include "actors/storage/log_writer.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/actor/storage/storage_fixture.hpp"
 
 namespace mainstay::storage {

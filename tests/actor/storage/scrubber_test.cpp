@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/store/fatal.hpp"
+#include "runtime/replication/store/fatal.hpp"
 #include "runtime/sys/file.hpp"
 #include "tests/actor/storage/storage_fixture.hpp"
 

@@ -12,8 +12,8 @@
 #include "actors/storage/applier.hpp"
 #include "actors/storage/log_writer.hpp"
 #include "actors/storage/snapshots.hpp"
-#include "runtime/store/node_store.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/store/node_store.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 
 namespace mainstay::storage {

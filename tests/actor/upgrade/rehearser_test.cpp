@@ -1,8 +1,8 @@
 #include "actors/upgrade/rehearser.hpp"
 
-#include "runtime/store/rehearsal.hpp"
-#include "tests/unit/store/store_fixture.hpp"
-#include "tests/unit/upgrade/installed_releases.hpp"
+#include "runtime/replication/store/rehearsal.hpp"
+#include "tests/unit/operations/upgrade/installed_releases.hpp"
+#include "tests/unit/replication/store/store_fixture.hpp"
 
 namespace mainstay::upgrader {
 namespace {

@@ -4,11 +4,11 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
-#include "tests/unit/upgrade/installed_releases.hpp"
+#include "tests/unit/operations/upgrade/installed_releases.hpp"
 
 namespace mainstay::upgrader {
 namespace {

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
-#include "runtime/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 

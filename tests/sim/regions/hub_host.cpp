@@ -1,10 +1,10 @@
 #include "tests/sim/regions/hub_host.hpp"
 
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/region_role.hpp"
 #include "tests/harness/violation.hpp"
 #include "tests/sim/regions/clients.hpp"
 

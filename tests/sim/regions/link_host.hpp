@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "runtime/region/link.hpp"
-#include "runtime/region/source.hpp"
+#include "runtime/operations/region/link.hpp"
+#include "runtime/operations/region/source.hpp"
 #include "tests/sim/regions/site.hpp"
 
 namespace mainstay::sim::regions {

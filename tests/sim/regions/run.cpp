@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/operations/region/actions.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/region/actions.hpp"
 #include "tests/harness/violation.hpp"
 #include "tests/sim/regions/clients.hpp"
 #include "tests/sim/regions/history.hpp"

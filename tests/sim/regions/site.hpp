@@ -11,7 +11,7 @@
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/regions/page.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/replica/majority_clock.hpp"
+#include "runtime/replication/replica/majority_clock.hpp"
 #include "tests/sim/regions/stage.hpp"
 
 namespace mainstay::sim::regions {

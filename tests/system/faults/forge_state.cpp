@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <string>
 
-#include "runtime/store/checkpoint.hpp"
-#include "runtime/store/identity.hpp"
-#include "runtime/store/record_tables.hpp"
+#include "runtime/replication/store/checkpoint.hpp"
+#include "runtime/replication/store/identity.hpp"
+#include "runtime/replication/store/record_tables.hpp"
 
 namespace mainstay::store {
 namespace {

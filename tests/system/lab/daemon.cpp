@@ -23,8 +23,8 @@
 
 #include <unistd.h>
 
+#include "runtime/base/config/command_line.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/config/command_line.hpp"
 #include "runtime/daemon/signals.hpp"
 
 namespace {

@@ -21,12 +21,12 @@
 #include <lmdb.h>
 
 #include "runtime/base/json.hpp"
+#include "runtime/operations/upgrade/releases.hpp"
 #include "runtime/record/state_machine.hpp"
-#include "runtime/requests/read_batcher.hpp"
-#include "runtime/requests/revision_waiters.hpp"
-#include "runtime/requests/write_queues.hpp"
+#include "runtime/replication/requests/read_batcher.hpp"
+#include "runtime/replication/requests/revision_waiters.hpp"
+#include "runtime/replication/requests/write_queues.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/upgrade/releases.hpp"
 
 namespace mainstay::planted {
 

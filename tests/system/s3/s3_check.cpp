@@ -6,9 +6,9 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/backup/format/set.hpp"
-#include "tests/unit/backup/manifest_fixture.hpp"
-#include "tests/unit/backup/storage_rules.hpp"
+#include "runtime/operations/backup/format/set.hpp"
+#include "tests/unit/operations/backup/manifest_fixture.hpp"
+#include "tests/unit/operations/backup/storage_rules.hpp"
 
 namespace mainstay::backup {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tests/unit/backup/storage_rules.hpp"
+#include "tests/unit/operations/backup/storage_rules.hpp"
 
 namespace mainstay::backup {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include "runtime/base/config/toml.hpp"
 #include "runtime/base/definition_text.hpp"
 #include "runtime/cluster/mail_order.hpp"
-#include "runtime/config/toml.hpp"
 #include "tests/unit/actor/sandbox_fixture.hpp"
 
 namespace mainstay::actor {

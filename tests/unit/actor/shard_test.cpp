@@ -5,7 +5,7 @@
 #include "runtime/actor/in_memory.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/mail_changes.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {

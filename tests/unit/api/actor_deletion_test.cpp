@@ -4,9 +4,9 @@
 
 #include "runtime/api/undone_turns.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "runtime/record/rows.hpp"
-#include "runtime/tls/digest.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 
 #include "runtime/cluster/mail.hpp"
-#include "runtime/placement/rows.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/rows.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "tests/unit/api/callers.hpp"
 #include "tests/unit/api/flow_fixture.hpp"
 

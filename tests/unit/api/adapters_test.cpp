@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/placement/pause.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
 namespace mainstay::api {

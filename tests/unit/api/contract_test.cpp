@@ -12,13 +12,13 @@
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/schema/schema.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/api/region_pair.hpp"
 #include "tests/unit/api/upgrade_rows.hpp"
-#include "tests/unit/doctor/three_nodes.hpp"
+#include "tests/unit/operations/doctor/three_nodes.hpp"
 
 namespace mainstay::api {
 namespace {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "runtime/events/event_log.hpp"
+#include "runtime/operations/events/event_log.hpp"
 #include "tests/unit/api/callers.hpp"
 
 namespace mainstay::api {

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/api/times.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

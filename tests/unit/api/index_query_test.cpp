@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <rapidcheck.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "runtime/record/index_key.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "runtime/metrics/history.hpp"
+#include "runtime/base/metrics/history.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
 namespace mainstay::api {

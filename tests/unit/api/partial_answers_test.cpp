@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/integration/canonical/ledger_indexes.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/placement/rows.hpp"
 #include "tests/unit/api/callers.hpp"
 #include "tests/unit/api/question_fixture.hpp"
 #include "tests/unit/api/region_pair.hpp"

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 

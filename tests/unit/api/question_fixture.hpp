@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/json.hpp"
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "tests/unit/api/flow_fixture.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 

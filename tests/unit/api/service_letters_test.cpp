@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/cluster/dead_letters.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

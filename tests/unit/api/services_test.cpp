@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

@@ -6,7 +6,7 @@
 
 #include "tests/unit/api/fake_backend.hpp"
 #include "tests/unit/api/hub_rows.hpp"
-#include "tests/unit/doctor/three_nodes.hpp"
+#include "tests/unit/operations/doctor/three_nodes.hpp"
 
 namespace mainstay::api {
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

@@ -2,7 +2,7 @@
 // installed.
 #pragma once
 
-#include "runtime/upgrade/plan.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::api {

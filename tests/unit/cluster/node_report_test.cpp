@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/doctor/three_nodes.hpp"
+#include "tests/unit/operations/doctor/three_nodes.hpp"
 
 namespace mainstay::cluster {
 namespace {

@@ -6,9 +6,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "runtime/net/tls/certificates.hpp"
 #include "runtime/sys/clock.hpp"
-#include "runtime/tls/certificates.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::daemon {
 namespace {

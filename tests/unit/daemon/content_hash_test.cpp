@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
 
 namespace mainstay::daemon {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "runtime/placement/quarantine.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::daemon {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/metrics/families.hpp"
+#include "runtime/base/metrics/families.hpp"
 
 namespace mainstay::daemon {
 namespace {

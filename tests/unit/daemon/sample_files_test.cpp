@@ -7,7 +7,7 @@
 
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/sample_tester.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::daemon {
 namespace {

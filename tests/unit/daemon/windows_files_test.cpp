@@ -9,16 +9,16 @@
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 #include "actors/adapters/tryton/tryton_adapter.hpp"
 #include "actors/adapters/web/transport.hpp"
-#include "runtime/backup/format/keys.hpp"
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/file_trial.hpp"
 #include "runtime/integration/edi/charset.hpp"
 #include "runtime/integration/edi/guide.hpp"
-#include "runtime/remote/ssh_keys.hpp"
-#include "runtime/text/encoding.hpp"
+#include "runtime/integration/text/encoding.hpp"
+#include "runtime/net/remote/ssh_keys.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
 #include "tests/actor/adapters/tryton/fake_tryton.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::daemon {
 namespace {

@@ -58,6 +58,7 @@ mainstay_mutation_gate(mainstay-hub-mutants
   MUTANTS tests/unit/integration/hub/mutants.def
   SOURCES
     hub/crash_test.cpp hub/verification_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp hub/letters/letter_counter_test.cpp
-    hub/large_test.cpp hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp canonical/origin_test.cpp ../placement/plan_test.cpp
+    hub/large_test.cpp hub/inbound/inbox_test.cpp hub/inbound/late_messages_test.cpp canonical/origin_test.cpp
+    ../cluster/placement/plan_test.cpp
     hub/inbound/position_test.cpp hub/reconcile/reconcile_test.cpp hub/inbound/source_test.cpp
   DEPENDS mainstay_integration)

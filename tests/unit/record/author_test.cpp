@@ -3,7 +3,7 @@
 #include <map>
 
 #include "runtime/base/random.hpp"
-#include "runtime/wire/codec.hpp"
+#include "runtime/replication/wire/codec.hpp"
 #include "tests/unit/record/two_regions.hpp"
 
 namespace mainstay::record {

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "runtime/sys/service_manager.hpp"
-#include "tests/unit/tls/temporary_directory.hpp"
+#include "tests/unit/net/tls/temporary_directory.hpp"
 
 namespace mainstay::sys {
 namespace {

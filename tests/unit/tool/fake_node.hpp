@@ -12,7 +12,7 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
-#include "runtime/http/server.hpp"
+#include "runtime/net/http/server.hpp"
 #include "runtime/tool/tool.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 

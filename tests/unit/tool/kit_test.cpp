@@ -1,6 +1,6 @@
 // Tests `backup kit`. The page that it prints must contain everything needed for a restore, but no
 // secret.
-#include "runtime/backup/format/keys.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/document.hpp"
 #include "tests/unit/tool/fake_node.hpp"

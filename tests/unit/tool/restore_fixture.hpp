@@ -1,13 +1,13 @@
 // The shared fixture for the tests of the restore commands.
 #pragma once
 
-#include "runtime/backup/format/catalogue.hpp"
-#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/operations/backup/format/catalogue.hpp"
+#include "runtime/operations/backup/storage/directory_storage.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/restore/restore_source.hpp"
-#include "tests/unit/store/random_commands.hpp"
+#include "tests/unit/replication/store/random_commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool::restore_tests {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/http/problem.hpp"
+#include "runtime/net/http/problem.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

@@ -2,9 +2,9 @@
 // API from a fake backend.
 #include <thread>
 
-#include "runtime/tls/certificates.hpp"
+#include "runtime/net/tls/certificates.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
-#include "tests/unit/client/skipping_clock.hpp"
+#include "tests/unit/net/client/skipping_clock.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

@@ -1,6 +1,6 @@
 // Tests how the tool handles nodes with untrusted certificates, and endpoints that specify plain
 // HTTP.
-#include "runtime/tls/certificates.hpp"
+#include "runtime/net/tls/certificates.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

@@ -4,12 +4,12 @@
 #include <map>
 
 #include "runtime/base/log.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/placement/region_role.hpp"
 #include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/placement/region_role.hpp"
 #include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::integration {

@@ -19,6 +19,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/cluster/placement/health.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -27,7 +28,6 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/health.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/version_ranges.hpp"
 

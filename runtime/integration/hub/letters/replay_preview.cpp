@@ -20,6 +20,7 @@
 
 #include "runtime/base/exceptions.hpp"
 #include "runtime/cluster/actor_deliveries.hpp"
+#include "runtime/cluster/placement/health.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
@@ -29,7 +30,6 @@
 #include "runtime/integration/hub/status/adapter_health.hpp"
 #include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/placement/health.hpp"
 #include "runtime/record/dry_run.hpp"
 
 namespace mainstay::integration {

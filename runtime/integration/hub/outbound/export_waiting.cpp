@@ -11,11 +11,11 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_pointer.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
-#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::integration {
 

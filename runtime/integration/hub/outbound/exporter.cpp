@@ -24,6 +24,7 @@
 
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
@@ -37,7 +38,6 @@
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/remap/export_scan.hpp"
-#include "runtime/placement/quarantine.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/filtered_changes.hpp"
 #include "runtime/record/state_machine.hpp"

@@ -21,6 +21,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
@@ -31,7 +32,6 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/quarantine.hpp"
 
 namespace mainstay::integration {
 

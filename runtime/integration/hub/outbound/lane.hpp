@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/cluster/port.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/commit.hpp"
@@ -38,7 +39,6 @@
 #include "runtime/integration/hub/pacing.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
 

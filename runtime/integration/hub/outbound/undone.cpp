@@ -21,6 +21,7 @@
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
@@ -29,7 +30,6 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/pause.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/rows.hpp"

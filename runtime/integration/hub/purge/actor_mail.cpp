@@ -6,7 +6,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/changes.hpp"
 #include "runtime/cluster/mail_order.hpp"
-#include "runtime/placement/shards.hpp"
+#include "runtime/cluster/placement/shards.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {

@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/quarantine.hpp"
-#include "runtime/placement/region_role.hpp"
 
 namespace mainstay::integration {
 

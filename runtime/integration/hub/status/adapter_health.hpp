@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "runtime/cluster/placement/health.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
-#include "runtime/placement/health.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {

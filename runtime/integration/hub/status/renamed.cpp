@@ -4,11 +4,11 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/cluster/placement/health.hpp"
+#include "runtime/cluster/placement/shared_pause.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
-#include "runtime/placement/health.hpp"
-#include "runtime/placement/shared_pause.hpp"
 
 namespace mainstay::integration {
 

@@ -6,10 +6,10 @@
 #include <algorithm>
 
 #include "runtime/cluster/actor_deliveries.hpp"
+#include "runtime/cluster/placement/health.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/trace/trace_summary.hpp"
-#include "runtime/placement/health.hpp"
 #include "runtime/record/author.hpp"
 
 namespace mainstay::integration {

@@ -8,7 +8,7 @@
 #include "actors/adapters/file/file_adapter.hpp"
 #include "runtime/tool/records/import_source.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
-#include "tests/unit/workbook/books.hpp"
+#include "tests/unit/integration/workbook/books.hpp"
 
 namespace mainstay::adapters {
 namespace {

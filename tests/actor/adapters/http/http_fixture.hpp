@@ -12,8 +12,8 @@
 #include <gmock/gmock.h>
 
 #include "actors/adapters/http/http_adapter.hpp"
-#include "runtime/http/server.hpp"
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/server.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
 
 namespace mainstay::adapters {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {

@@ -1,7 +1,7 @@
 // Tests the pagination styles of HTTP APIs, and how the adapter detects the end of a list.
 #include <algorithm>
 
-#include "runtime/http/target.hpp"
+#include "runtime/net/http/target.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/tls/digest.hpp"
 
 namespace mainstay::adapters {
 namespace {

@@ -3,8 +3,8 @@
 #include <future>
 
 #include "runtime/base/base64.hpp"
-#include "runtime/http/gzip.hpp"
-#include "runtime/tls/digest.hpp"
+#include "runtime/net/http/gzip.hpp"
+#include "runtime/net/tls/digest.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/http/gzip.hpp"
+#include "runtime/net/http/gzip.hpp"
 
 namespace mainstay::adapters::mqtt {
 namespace {

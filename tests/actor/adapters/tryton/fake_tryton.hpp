@@ -18,7 +18,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/adapters/tryton/tryton_adapter.hpp"
-#include "runtime/http/server.hpp"
+#include "runtime/net/http/server.hpp"
 
 namespace mainstay::adapters::tryton {
 

@@ -8,8 +8,8 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/answers/questions.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/answers/questions.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {

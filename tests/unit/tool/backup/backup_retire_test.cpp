@@ -2,10 +2,10 @@
 #include <filesystem>
 #include <string>
 
-#include "runtime/backup/format/set_name.hpp"
-#include "runtime/backup/lineage.hpp"
-#include "runtime/backup/repository.hpp"
-#include "runtime/backup/storage/directory_storage.hpp"
+#include "runtime/operations/backup/format/set_name.hpp"
+#include "runtime/operations/backup/lineage.hpp"
+#include "runtime/operations/backup/repository.hpp"
+#include "runtime/operations/backup/storage/directory_storage.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

@@ -2,11 +2,11 @@
 // restored cluster's first node. Also tests the cases that they reject.
 #include <filesystem>
 
-#include "runtime/backup/format/set.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/store/row_export.hpp"
+#include "runtime/operations/backup/format/set.hpp"
+#include "runtime/replication/store/row_export.hpp"
 #include "runtime/tool/document.hpp"
-#include "tests/unit/store/store_fixture.hpp"
+#include "tests/unit/replication/store/store_fixture.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

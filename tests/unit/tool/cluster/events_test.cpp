@@ -1,4 +1,4 @@
-#include "runtime/events/event_log.hpp"
+#include "runtime/operations/events/event_log.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

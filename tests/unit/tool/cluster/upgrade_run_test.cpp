@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <string>
 
-#include "runtime/upgrade/judge.hpp"
-#include "runtime/upgrade/plan.hpp"
+#include "runtime/operations/upgrade/judge.hpp"
+#include "runtime/operations/upgrade/plan.hpp"
 #include "tests/unit/api/upgrade_rows.hpp"
 #include "tests/unit/tool/scripted_node.hpp"
 

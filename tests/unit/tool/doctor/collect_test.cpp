@@ -5,8 +5,8 @@
 #include <boost/json.hpp>
 #include <unistd.h>
 
-#include "runtime/doctor/alert_status.hpp"
-#include "runtime/store/node_store.hpp"
+#include "runtime/operations/doctor/alert_status.hpp"
+#include "runtime/replication/store/node_store.hpp"
 #include "runtime/tool/debug/redact.hpp"
 #include "runtime/tool/doctor/collect_host.hpp"
 #include "runtime/tool/doctor/collect_nodes.hpp"

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "runtime/doctor/collect.hpp"
+#include "runtime/operations/doctor/collect.hpp"
 #include "runtime/tool/doctor/findings.hpp"
 
 namespace mainstay::tool::doctor {

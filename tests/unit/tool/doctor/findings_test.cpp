@@ -360,13 +360,13 @@ TEST(Findings, NoConditionIsWithoutACase) {
   for (const Condition& condition : service_conditions()) shown.emplace(condition.name);
   // These have their cases in conditions_regions_test.cpp.
   for (const Condition& condition : region_conditions()) shown.emplace(condition.name);
-  // These have their cases in tests/unit/doctor/conditions_zones_test.cpp.
+  // These have their cases in tests/unit/operations/doctor/conditions_zones_test.cpp.
   for (const Condition& condition : mainstay::doctor::zone_conditions())
     shown.emplace(condition.name);
-  // These have their cases in tests/unit/alerts/notifier_test.cpp.
+  // These have their cases in tests/unit/operations/alerts/notifier_test.cpp.
   for (const Condition& condition : mainstay::doctor::alert_conditions())
     shown.emplace(condition.name);
-  // These have their cases in tests/unit/doctor/conditions_work_test.cpp.
+  // These have their cases in tests/unit/operations/doctor/conditions_work_test.cpp.
   for (const Condition& condition : mainstay::doctor::work_conditions())
     shown.emplace(condition.name);
   shown.emplace("verification-waits");

@@ -3,7 +3,7 @@
 
 #include "runtime/base/json.hpp"
 #include "runtime/tool/document.hpp"
-#include "tests/unit/store/store_fixture.hpp"
+#include "tests/unit/replication/store/store_fixture.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

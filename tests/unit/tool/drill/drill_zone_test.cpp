@@ -1,7 +1,7 @@
 // Tests the command `drill zone` against fake nodes. tests/system/zones runs it against real nodes.
 #include <csignal>
 
-#include "tests/unit/doctor/three_nodes.hpp"
+#include "tests/unit/operations/doctor/three_nodes.hpp"
 #include "tests/unit/tool/three_voters.hpp"
 
 namespace mainstay::tool {

@@ -1,7 +1,7 @@
 // Tests that `import` checks a whole file before it writes, and how it reads keys, numbers and
 // layouts.
+#include "tests/unit/integration/workbook/books.hpp"
 #include "tests/unit/tool/fake_node.hpp"
-#include "tests/unit/workbook/books.hpp"
 
 namespace mainstay::tool {
 namespace {

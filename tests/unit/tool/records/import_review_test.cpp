@@ -1,7 +1,7 @@
 // Tests the warnings that `import` prints about stored records and suspicious cells, and that
 // indexes and filters find the imported values.
+#include "tests/unit/integration/workbook/books.hpp"
 #include "tests/unit/tool/fake_node.hpp"
-#include "tests/unit/workbook/books.hpp"
 
 namespace mainstay::tool {
 namespace {

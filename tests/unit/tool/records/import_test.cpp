@@ -1,5 +1,5 @@
 // Tests the commands `import` and `export`.
-#include "runtime/text/encoding.hpp"
+#include "runtime/integration/text/encoding.hpp"
 #include "runtime/tool/records/import_position.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 

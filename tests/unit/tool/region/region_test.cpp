@@ -1,7 +1,7 @@
 // Tests the tool's commands for regions, against two real state machines. The regions replicate
 // whenever the tool waits.
 #include "runtime/base/time_text.hpp"
-#include "runtime/placement/rows.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/record/restored.hpp"

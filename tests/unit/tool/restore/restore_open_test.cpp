@@ -3,10 +3,10 @@
 #include <csignal>
 #include <thread>
 
-#include "runtime/backup/format/keys.hpp"
-#include "runtime/http/client.hpp"
+#include "runtime/net/http/client.hpp"
+#include "runtime/operations/backup/format/keys.hpp"
 #include "runtime/sys/random.hpp"
-#include "tests/unit/store/random_commands.hpp"
+#include "tests/unit/replication/store/random_commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {

@@ -1,7 +1,7 @@
 #include "runtime/tool/restore/restore_take_over.hpp"
 
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/placement/pause.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "runtime/config/toml.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/integration/canonical/collections.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
