@@ -8,7 +8,7 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/integration/mapping/zones.hpp"
+#include "runtime/base/time_zone.hpp"
 
 namespace mainstay::services {
 

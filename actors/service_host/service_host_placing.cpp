@@ -16,7 +16,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/placement/access.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
-#include "runtime/operations/backup/restore/new_adapter.hpp"
+#include "runtime/integration/operations/new_adapter.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {

@@ -19,11 +19,11 @@
 #include "runtime/api/request_parts.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/cluster/actor_effects.hpp"
+#include "runtime/cluster/actor_mail.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/cluster/placement/shards.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
-#include "runtime/integration/hub/purge/actor_mail.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 

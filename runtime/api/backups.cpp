@@ -11,7 +11,6 @@
 #include <set>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
@@ -19,6 +18,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/recovery.hpp"
 #include "runtime/cluster/repository_name.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/api/flows.hpp"
 #include "runtime/api/reading.hpp"
-#include "runtime/integration/answers/raw.hpp"
+#include "runtime/base/json_raw.hpp"
+#include "runtime/integration/api/flows.hpp"
 
 namespace mainstay::api {
 

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/api/undone_turns.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/by_time.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"

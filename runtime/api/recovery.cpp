@@ -5,12 +5,12 @@
 #include <cstdint>
 #include <map>
 
-#include "runtime/api/flows.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/repository_name.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

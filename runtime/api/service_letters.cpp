@@ -13,12 +13,12 @@
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail_changes.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/mail.hpp"
@@ -11,6 +10,7 @@
 #include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/cluster/placement/shards.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {

@@ -28,9 +28,9 @@
 #include <fmt/ranges.h>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/operations/upgrade/progress.hpp"

@@ -7,9 +7,9 @@
 #include <mutex>
 #include <thread>
 
-#include "runtime/api/sample_file.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
+#include "runtime/integration/api/sample_file.hpp"
 
 namespace mainstay::daemon {
 

@@ -14,7 +14,7 @@ mainstay_library(integration
     ${canonical}
     adapter.cpp mapping/compiler.cpp mapping/condition.cpp mapping/date_pattern.cpp mapping/dates.cpp mapping/exact.cpp
     mapping/list_merge.cpp mapping/mapping.cpp mapping/name_id.cpp mapping/names.cpp mapping/number.cpp mapping/own_units.cpp
-    mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp canonical/collections.cpp
+    mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp ../base/time_zone.cpp canonical/collections.cpp
     canonical/from_facts_lots.cpp canonical/lots.cpp
     canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
     hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/verification.cpp
@@ -46,7 +46,7 @@ mainstay_library(integration
     hub/outbound/sent_keys.cpp
     canonical/due.cpp
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
-    hub/purge/actor_mail.cpp hub/purge/finished_status.cpp
+    ../cluster/actor_mail.cpp hub/purge/finished_status.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
     hub/contract.cpp hub/inbound/content_hash.cpp hub/inbound/contract_decision.cpp hub/inbound/intake_repeats.cpp
     hub/inbound/updated_record.cpp

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "actors/adapters/odbc/connection.hpp"
-#include "runtime/integration/mapping/zones.hpp"
+#include "runtime/base/time_zone.hpp"
 
 namespace mainstay::adapters::odbc {
 

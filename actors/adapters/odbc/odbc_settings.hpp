@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "actors/adapters/odbc/connection.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::adapters::odbc {
 

@@ -7,8 +7,8 @@
 
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::adapters::postgres {
 

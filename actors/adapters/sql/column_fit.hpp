@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "runtime/base/result.hpp"
-#include "runtime/integration/mapping/zones.hpp"
+#include "runtime/base/time_zone.hpp"
 
 namespace mainstay::adapters::sql {
 

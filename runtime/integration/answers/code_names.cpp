@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/base/json_raw.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/integration/answers/raw.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::answers {

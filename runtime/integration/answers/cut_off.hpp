@@ -5,7 +5,7 @@
 #include <string>
 
 #include "runtime/base/time_parts.hpp"
-#include "runtime/integration/mapping/zones.hpp"
+#include "runtime/base/time_zone.hpp"
 
 namespace mainstay::answers {
 

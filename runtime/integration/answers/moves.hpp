@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "runtime/base/decimal.hpp"
-#include "runtime/integration/answers/raw.hpp"
+#include "runtime/base/json_raw.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::answers {

@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "runtime/base/result.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/integration/mapping/date_pattern.hpp"
-#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::integration {
 

@@ -3,7 +3,7 @@ include(GNUInstallDirs)
 mainstay_library(torture
   SOURCES courier.cpp crash_image.cpp crash_images.cpp evidence.cpp feeds.cpp files.cpp lab.cpp load.cpp mes.cpp namespaces.cpp nemesis.cpp
           network_faults.cpp pairing.cpp region_history.cpp region_load.cpp region_pair.cpp site_faults.cpp sites.cpp
-          numbered.cpp open_image.cpp packet.cpp packet_switch.cpp plan.cpp process.cpp registers.cpp report.cpp report_page.cpp
+          numbered.cpp open_image.cpp packet.cpp packet_switch.cpp plan.cpp ../../sys/process.cpp registers.cpp report.cpp report_page.cpp
           replacement.cpp report_releases.cpp rollback.cpp sprint.cpp time_faults.cpp time_probe.cpp
           timeline.cpp torture.cpp writers.cpp overload.cpp
           accounts.cpp account_program.cpp recovery.cpp

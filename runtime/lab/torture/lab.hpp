@@ -19,8 +19,8 @@
 #include "runtime/lab/torture/hook/control.hpp"
 #include "runtime/lab/torture/namespaces.hpp"
 #include "runtime/lab/torture/packet_switch.hpp"
-#include "runtime/lab/torture/process.hpp"
 #include "runtime/lab/torture/sites.hpp"
+#include "runtime/sys/process.hpp"
 
 namespace mainstay::torture {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "runtime/lab/torture/process.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/process.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/deploy/deploy_files.hpp"
 #include "runtime/tool/held_signals.hpp"

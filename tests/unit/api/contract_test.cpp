@@ -7,11 +7,11 @@
 
 #include "runtime/api/access.hpp"
 #include "runtime/api/render.hpp"
-#include "runtime/api/sample_file.hpp"
 #include "runtime/api/sign_in.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
+#include "runtime/integration/api/sample_file.hpp"
 #include "runtime/net/http/target.hpp"
 #include "runtime/record/schema/schema.hpp"
 #include "tests/unit/api/fake_backend.hpp"

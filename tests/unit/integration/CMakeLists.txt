@@ -49,7 +49,7 @@ mainstay_test(mapping_test
     canonical/collections_test.cpp canonical/item_units_test.cpp canonical/lattice_test.cpp canonical/origin_test.cpp
     canonical/relations_test.cpp mapping/dates_test.cpp mapping/exact_test.cpp mapping/list_merge_test.cpp mapping/mapping_test.cpp
     mapping/name_id_test.cpp mapping/names_test.cpp mapping/number_test.cpp mapping/own_units_test.cpp mapping/shape_test.cpp
-    mapping/signs_test.cpp mapping/text_test.cpp mapping/zones_test.cpp hub/name_clashes_test.cpp
+    mapping/signs_test.cpp mapping/text_test.cpp ../base/time_zone_test.cpp hub/name_clashes_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # The mutation gate of the hub (`./check --mutants`). The layer itself comes last, for its generated sources.

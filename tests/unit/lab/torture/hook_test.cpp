@@ -13,8 +13,8 @@
 #include "runtime/lab/torture/crash_image.hpp"
 #include "runtime/lab/torture/hook/control.hpp"
 #include "runtime/lab/torture/nemesis.hpp"
-#include "runtime/lab/torture/process.hpp"
 #include "runtime/sys/clock.hpp"
+#include "runtime/sys/process.hpp"
 
 namespace mainstay::torture {
 namespace {

@@ -1,4 +1,4 @@
-#include "runtime/integration/answers/filter.hpp"
+#include "runtime/api/record_filter.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/json_pointer.hpp"
-#include "runtime/integration/answers/raw.hpp"
+#include "runtime/base/json_raw.hpp"
 
 namespace mainstay::answers {
 

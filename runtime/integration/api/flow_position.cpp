@@ -4,10 +4,10 @@
 // collection of commands, and the adapter carries it out. Until then, the command is "open" and its
 // position is "pending". A reset is a command with an empty position.
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"

@@ -1,4 +1,4 @@
-#include "runtime/api/flows.hpp"
+#include "runtime/integration/api/flows.hpp"
 
 #include "runtime/api/audit.hpp"
 #include "runtime/api/render.hpp"

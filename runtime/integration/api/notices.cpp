@@ -3,9 +3,9 @@
 #include "runtime/integration/hub/status/notices.hpp"
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/steering.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/commit.hpp"
 
 namespace mainstay::api {

@@ -5,8 +5,6 @@
 // the command line (TortureOptions) to that function's settings (torture::TortureOptions, usually
 // named `wanted`). A short test runs in this process. A long test is split over several clusters,
 // each of which runs in a child process.
-#include "runtime/tool/lab/torture.hpp"
-
 #include <atomic>
 #include <cmath>
 #include <csignal>
@@ -17,9 +15,10 @@
 
 #include "runtime/lab/torture/accounts.hpp"
 #include "runtime/lab/torture/open_image.hpp"
-#include "runtime/lab/torture/process.hpp"
 #include "runtime/lab/torture/report.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/process.hpp"
+#include "runtime/tool/lab/torture.hpp"
 #include "runtime/tool/programs.hpp"
 
 namespace mainstay::tool {

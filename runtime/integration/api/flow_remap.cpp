@@ -1,10 +1,10 @@
 // The route that starts a remap, which applies an adapter's corrected mappings to existing data. It
 // only stores a command. The adapter's workers run it (integration/hub/remap/remap_run.hpp).
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/remap/remap_run.hpp"

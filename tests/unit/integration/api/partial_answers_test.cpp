@@ -12,8 +12,8 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "tests/unit/api/callers.hpp"
-#include "tests/unit/api/question_fixture.hpp"
 #include "tests/unit/api/region_pair.hpp"
+#include "tests/unit/integration/api/question_fixture.hpp"
 
 namespace mainstay::api {
 namespace {

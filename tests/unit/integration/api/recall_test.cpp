@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/unit/api/callers.hpp"
-#include "tests/unit/api/recall_fixture.hpp"
+#include "tests/unit/integration/api/recall_fixture.hpp"
 
 namespace mainstay::api {
 namespace {

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/unit/api/callers.hpp"
-#include "tests/unit/api/question_fixture.hpp"
+#include "tests/unit/integration/api/question_fixture.hpp"
 
 namespace mainstay::api {
 namespace {

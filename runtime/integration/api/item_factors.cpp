@@ -3,8 +3,8 @@
 // one of its units. For example, BX=120 says that the unit BX holds a quantity of 120.
 #include "runtime/integration/canonical/item_factors.hpp"
 
-#include "runtime/api/flows.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -2,11 +2,11 @@
 // system. They list the totals and the individual discrepancies. An operator can mark a discrepancy
 // as explained, or reopen it.
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"

@@ -7,11 +7,11 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
-#include "runtime/api/previews.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/integration/api/flows.hpp"
+#include "runtime/integration/api/previews.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"

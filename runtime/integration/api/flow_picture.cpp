@@ -3,10 +3,10 @@
 // is its `subject`, and `parked` counts dead letters.
 #include "runtime/integration/hub/status/flow_picture.hpp"
 
-#include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 

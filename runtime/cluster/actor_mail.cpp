@@ -1,4 +1,4 @@
-#include "runtime/integration/hub/purge/actor_mail.hpp"
+#include "runtime/cluster/actor_mail.hpp"
 
 #include <utility>
 

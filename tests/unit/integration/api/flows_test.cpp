@@ -1,5 +1,5 @@
 // Reading the integration hub's collections requires a grant, and only the hub may write to them.
-#include "runtime/api/flows.hpp"
+#include "runtime/integration/api/flows.hpp"
 
 #include <gmock/gmock.h>
 

@@ -2,9 +2,9 @@
 // hub. The object can be identified by any of its business numbers.
 #include "runtime/integration/hub/trace/trace.hpp"
 
-#include "runtime/api/flows.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/trace/trace_summary.hpp"
 #include "runtime/record/rows.hpp"

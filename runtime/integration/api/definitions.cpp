@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
-#include "runtime/api/previews.hpp"
-#include "runtime/api/sample_file.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/base/base64.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/api/flows.hpp"
+#include "runtime/integration/api/previews.hpp"
+#include "runtime/integration/api/sample_file.hpp"
 #include "runtime/integration/hub/collections.hpp"
 
 namespace mainstay::api {

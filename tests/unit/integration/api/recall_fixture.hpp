@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/api/question_fixture.hpp"
+#include "tests/unit/integration/api/question_fixture.hpp"
 
 namespace mainstay::api {
 

@@ -6,13 +6,13 @@
 // write from current data, commits it and records it in the audit log. need_flows() checks the
 // token's access to the hub's collections, and a PlannedChange is the response to a dry run.
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/api/purge.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"

@@ -1,4 +1,4 @@
-#include "runtime/operations/backup/restore/new_adapter.hpp"
+#include "runtime/integration/operations/new_adapter.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "runtime/integration/mapping/zones.hpp"
+#include "runtime/base/time_zone.hpp"
 
 #include <algorithm>
 #include <string>

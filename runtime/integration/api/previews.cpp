@@ -1,10 +1,10 @@
-#include "runtime/api/previews.hpp"
+#include "runtime/integration/api/previews.hpp"
 
 #include <array>
 
 #include "runtime/api/body.hpp"
-#include "runtime/api/flows.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/api/flows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/record/rows.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/api/recall_fixture.hpp"
+#include "tests/unit/integration/api/recall_fixture.hpp"
 
 namespace mainstay::api {
 namespace {

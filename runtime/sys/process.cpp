@@ -1,4 +1,4 @@
-#include "runtime/lab/torture/process.hpp"
+#include "runtime/sys/process.hpp"
 
 #include <algorithm>
 #include <array>
