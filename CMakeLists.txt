@@ -19,6 +19,7 @@ set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)
 if(MAINSTAY_NEXT)
   include(tests/next/CMakeLists.txt)
 endif()
+set(MAINSTAY_SHIPPED_ADAPTERS_DIR lib/mainstay/releases/${PROJECT_VERSION}/adapter-libraries) # runtime/daemon/adapter_libraries.hpp
 
 include(MainstaySettings)     # language level, warnings, hardening, sanitizers, ccache, linker
 include(MainstayDependencies) # one target per outside library
@@ -38,6 +39,7 @@ add_subdirectory(runtime)
 add_subdirectory(actors)
 add_subdirectory(runtime/daemon)
 add_subdirectory(runtime/tool)
+add_subdirectory(runtime/lab)
 if(MAINSTAY_TESTS)
   add_subdirectory(tests)
   add_subdirectory(clients/dotnet)

@@ -96,7 +96,7 @@ build_for() {
   case $1 in
     system) build=build/check targets+=(mainstay_stages) ;;
     tests | tidy | tsan | coverage | kubernetes | platforms) build=build/check ;;
-    asan) build=build/optimized is_quick=OFF targets=(mainstay_product) ;; # Its tool puts the sanitized nodes under load.
+    asan) build=build/optimized is_quick=OFF targets=(mainstay_product mainstay-torture) ;; # It puts the sanitized nodes under load.
     *) build=build/optimized is_quick=OFF ;;
   esac
   if [ "$built" = "$build ${targets[*]}" ]; then return; fi

@@ -176,7 +176,7 @@ address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R 
 # Nodes of the build above are too slow to keep a leader under torture's load. This one has only the address sanitizer, and is optimized.
 soak_build() {
   configure build/soak "${with_clang[@]}" -DMAINSTAY_SANITIZE=address -DMAINSTAY_STAGES=ON &&
-    build_in build/soak --target mainstayd mainstay mainstay-starter planted_faults
+    build_in build/soak --target mainstayd mainstay mainstay-starter mainstay_torture_hook planted_faults
 }
 
 soak_tests() { sanitized build/soak run_tests build/soak -R "$(one_of planted_faults_test soak_test)" -j 1; }
@@ -184,7 +184,7 @@ soak_tests() { sanitized build/soak run_tests build/soak -R "$(one_of planted_fa
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
   configure build/coverage "${with_clang[@]}" -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON &&
-    build_in build/coverage --target {runtime,runtime/daemon,runtime/tool,actors,tests/harness,tests/system}/all mainstay-sim
+    build_in build/coverage --target {runtime,runtime/{daemon,tool,lab},actors,tests/harness,tests/system}/all mainstay-sim
 }
 
 coverage_tests() {

@@ -7,9 +7,8 @@ foreach(layer base base/config base/metrics sys
         actor
         operations/region operations/upgrade operations/backup operations/doctor operations/alerts operations/events
         api/oidc api
-        integration/text integration/workbook integration integration/edi integration/answers
-        daemon/starter
-        lab/linearizability lab/torture)
+        integration/text integration/workbook integration integration/edi integration/answers integration/api integration/operations
+        daemon/starter)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${layer}/CMakeLists.txt)
     add_subdirectory(${layer})
   endif()

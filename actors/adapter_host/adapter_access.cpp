@@ -1,8 +1,7 @@
 #include "actors/adapter_host/adapter_access.hpp"
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/outbound/numbers.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -38,12 +37,10 @@ Result<void> test_access(const integration::AdapterDefinition& definition,
   ReadOnlyNumbers numbers{cluster};
   const integration::AdapterContext context{definition.name, definition.settings,
                                             definition.effects.call_timeout, definition.directory};
-  TRY_ASSIGN(const auto adapter, kinds.make(definition.kind, context));
-  auto* tester = dynamic_cast<integration::TestsAccess*>(adapter.get());
-  if (tester == nullptr) return fail(Errc::unsupported, "the adapter has no access test");
-  if (auto* numbered = dynamic_cast<integration::Numbered*>(adapter.get()))
-    numbered->take_numbers(numbers);
-  return tester->test_access();
+  TRY_ASSIGN(auto made, kinds.make(definition.kind, context));
+  const auto adapter = integration::extended(std::move(made));
+  adapter->take_numbers(numbers);
+  return adapter->test_access();
 }
 
 }  // namespace mainstay::adapter_host

@@ -10,7 +10,6 @@
 #include "runtime/integration/canonical/item_factors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/rows.hpp"
@@ -35,14 +34,13 @@ class AdapterService final : public service_host::Service {
   // reads files, by its directory.
   placement::Content content() const override {
     placement::Content own{definition_->content_hash};
-    if (integration::reads_files(*definition_))
-      own.directory = json::text_of(definition_->settings, "directory");
+    own.directory = definition_->capabilities.directory;
     return own;
   }
 
-  // An adapter from a library gets no test. Even its constructor may open a session.
+  // An adapter gets a test only if its kind allows it. Even its constructor may open a session.
   service_host::AccessTest access_test(const record::StateReader& /*view*/) const override {
-    if (!definition_->library.empty()) return {};
+    if (!definition_->capabilities.tests_access) return {};
     return [definition = definition_, kinds = kinds_, cluster = parts_.cluster] {
       return test_access(*definition, *kinds, *cluster);
     };

@@ -4,11 +4,12 @@
 
 #include <memory>
 
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapter_host {
 
 // Returns the wrapper, which owns `adapter`.
-std::unique_ptr<integration::Adapter> guarded(std::unique_ptr<integration::Adapter> adapter);
+std::unique_ptr<integration::ExtendedAdapter> guarded(
+    std::unique_ptr<integration::Adapter> adapter);
 
 }  // namespace mainstay::adapter_host

@@ -28,10 +28,10 @@ namespace mainstay::adapter_host {
 // cluster, through which it reads and commits.
 namespace {
 
-using integration::Adapter;
+using integration::ExtendedAdapter;
 using integration::Step;
 
-Result<std::unique_ptr<Adapter>> make_adapter(const JobParts& parts) {
+Result<std::unique_ptr<ExtendedAdapter>> make_adapter(const JobParts& parts) {
   integration::AdapterContext context;
   context.name = parts.definition->name;
   context.settings = parts.definition->settings;
@@ -46,28 +46,15 @@ Bytes author_of_job(const JobParts& parts) {
   return record::encode_author({record::AuthorKind::adapter, parts.definition->name});
 }
 
-// Gives the adapter access to counters in the cluster, if it needs them. For example, the EDI
-// adapter takes its control numbers from them.
-void give_numbers(Adapter& adapter, integration::Numbers& numbers) {
-  if (auto* numbered = dynamic_cast<integration::Numbered*>(&adapter))
-    numbered->take_numbers(numbers);
-}
-
-// Lets the adapter store notices, which are reports for an operator. The cast cannot fail, because
-// the wrapper from guarded() always implements this interface.
-void give_notices(Adapter& adapter, cluster::Port& port, const integration::AdapterEpoch& epoch) {
-  connect_notices(dynamic_cast<integration::ReportsNotices&>(adapter), port, epoch);
-}
-
 // The objects that read from the external system: an Adapter, the Source that fetches and commits
 // its messages, and their metrics. They are replaced together when the read position changes.
 struct Reading {
-  Reading(const JobParts& parts, std::unique_ptr<Adapter> made, cluster::Port& port)
+  Reading(const JobParts& parts, std::unique_ptr<ExtendedAdapter> made, cluster::Port& port)
       : adapter{std::move(made)},
         source{*parts.definition, parts.epoch, *adapter, port, *parts.random},
         metrics{*parts.registry, parts.definition->name} {}
 
-  const std::unique_ptr<Adapter> adapter;
+  const std::unique_ptr<ExtendedAdapter> adapter;
   integration::Source source;
   SourceMetrics metrics;
 };
@@ -76,7 +63,7 @@ struct Reading {
 // position.
 class SourceJob final : public Job {
  public:
-  SourceJob(const JobParts& parts, std::unique_ptr<Adapter> adapter)
+  SourceJob(const JobParts& parts, std::unique_ptr<ExtendedAdapter> adapter)
       : parts_{parts},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
         numbers_{parts.epoch, port_} {
@@ -99,9 +86,9 @@ class SourceJob final : public Job {
   static constexpr Millis position_poll_interval{500};
   static constexpr Millis check_collections_every{10'000};
 
-  void start(std::unique_ptr<Adapter> adapter) {
-    give_numbers(*adapter, numbers_);
-    give_notices(*adapter, port_, parts_.epoch);
+  void start(std::unique_ptr<ExtendedAdapter> adapter) {
+    adapter->take_numbers(numbers_);
+    adapter->take_notices(integration::notice_board(port_, parts_.epoch));
     reading_ = std::make_unique<Reading>(parts_, std::move(adapter), port_);
   }
 
@@ -121,7 +108,7 @@ class SourceJob final : public Job {
     reading_.reset();
     // A temporary Adapter tests the requested position with one fetch before it is saved.
     TRY_ASSIGN(auto trial, make_adapter(parts_));
-    give_numbers(*trial, numbers_);
+    trial->take_numbers(numbers_);
     TRY_ASSIGN(const Step step,
                integration::change_position(port_, parts_.epoch, std::move(command), *trial));
     trial.reset();
@@ -162,15 +149,15 @@ class ExportJob final : public Job {
 // Runs one delivery worker (a Lane), which sends outbound operations to the external system.
 class LaneJob final : public Job {
  public:
-  LaneJob(const JobParts& parts, std::size_t number, std::unique_ptr<Adapter> adapter)
+  LaneJob(const JobParts& parts, std::size_t number, std::unique_ptr<ExtendedAdapter> adapter)
       : parts_{parts},
         adapter_{std::move(adapter)},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
         numbers_{parts.epoch, port_},
         lane_{*parts_.definition, parts.epoch, number, *adapter_, port_, *parts.random},
         metrics_{*parts.registry, parts.definition->name, number} {
-    give_numbers(*adapter_, numbers_);
-    give_notices(*adapter_, port_, parts.epoch);
+    adapter_->take_numbers(numbers_);
+    adapter_->take_notices(integration::notice_board(port_, parts.epoch));
   }
   Result<Step> step() override { return lane_.step(); }
   void show() override { metrics_.show(lane_); }
@@ -179,7 +166,7 @@ class LaneJob final : public Job {
 
  private:
   const JobParts parts_;
-  const std::unique_ptr<Adapter> adapter_;
+  const std::unique_ptr<ExtendedAdapter> adapter_;
   cluster::NodePort port_;
   integration::HubNumbers numbers_;
   integration::Lane lane_;
@@ -189,12 +176,12 @@ class LaneJob final : public Job {
 // Compares the records with the external system's data, to find discrepancies.
 class ReconcileJob final : public Job {
  public:
-  ReconcileJob(const JobParts& parts, std::unique_ptr<Adapter> adapter)
+  ReconcileJob(const JobParts& parts, std::unique_ptr<ExtendedAdapter> adapter)
       : parts_{parts},
         adapter_{std::move(adapter)},
         port_{*parts.cluster, *parts.clock, parts.stopping, author_of_job(parts)},
         reconciler_{*parts_.definition, parts.epoch, *adapter_, port_} {
-    give_notices(*adapter_, port_, parts.epoch);
+    adapter_->take_notices(integration::notice_board(port_, parts.epoch));
   }
   Result<Step> step() override { return reconciler_.step(); }
   void show() override {
@@ -209,7 +196,7 @@ class ReconcileJob final : public Job {
   static constexpr Millis request_poll_interval{500};
 
   const JobParts parts_;
-  const std::unique_ptr<Adapter> adapter_;
+  const std::unique_ptr<ExtendedAdapter> adapter_;
   cluster::NodePort port_;
   integration::Reconciler reconciler_;
 };

@@ -33,9 +33,9 @@
 #include "actors/backup/settings.hpp"
 #include "actors/backup/verifier.hpp"
 #include "actors/kit/service.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/cluster/backup_cause.hpp"
 #include "runtime/cluster/backups.hpp"
-#include "runtime/integration/hub/pacing.hpp"
 #include "runtime/operations/backup/archive/session.hpp"
 #include "runtime/operations/backup/archive/sets.hpp"
 #include "runtime/operations/backup/storage/watched_storage.hpp"
@@ -98,7 +98,7 @@ class Backup {
   struct RetriedError {
     RetriedError(Millis min, Millis max, Random& random) : waits{min, max, random} {}
 
-    integration::Backoff waits;
+    Backoff waits;
     std::string text;
     WallTime since{};
     cluster::backups::Cause cause{};

@@ -13,7 +13,7 @@
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
 #include "actors/kit/service.hpp"
-#include "runtime/integration/hub/pacing.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/operations/backup/restore/rehearsal.hpp"
 #include "runtime/operations/backup/storage/watched_storage.hpp"
 
@@ -72,7 +72,7 @@ class Drill {
   const Outside outside_;
 
   Due due_;
-  integration::Backoff waits_;
+  Backoff waits_;
   // The time of the retry after a failed drill, or zero if no retry is pending.
   MonotonicTime again_{};
 

@@ -37,7 +37,7 @@ std::optional<minutes> time_of_day(std::string_view text) {
 
 }  // namespace
 
-Result<Schedule> Schedule::parse(std::string_view text, integration::ZonePtr zone) {
+Result<Schedule> Schedule::parse(std::string_view text, ZonePtr zone) {
   Schedule schedule;
   schedule.zone_ = std::move(zone);
   std::string_view time = text;

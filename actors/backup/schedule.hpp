@@ -15,7 +15,7 @@ namespace mainstay::services {
 class Schedule {
  public:
   // Errors: invalid_argument, with a message that describes the expected formats.
-  static Result<Schedule> parse(std::string_view text, integration::ZonePtr zone);
+  static Result<Schedule> parse(std::string_view text, ZonePtr zone);
 
   // Returns the first scheduled time after `after`. A daily time occurs exactly once a day, even if
   // a daylight saving change repeats or skips it.
@@ -25,7 +25,7 @@ class Schedule {
   Millis every_{};  // The interval, or zero for a weekly or daily schedule.
   std::optional<std::chrono::weekday> day_;
   std::chrono::minutes at_{};
-  integration::ZonePtr zone_;
+  ZonePtr zone_;
 };
 
 // Tracks when a scheduled job is due. Any number of missed runs leads to a single catch-up run.

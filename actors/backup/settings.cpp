@@ -35,15 +35,15 @@ backup::StorageOptions storage_options_of(DefinitionTable& in) {
   return options;
 }
 
-integration::ZonePtr zone_of(DefinitionTable& in) {
-  integration::ZonePtr zone;
+ZonePtr zone_of(DefinitionTable& in) {
+  ZonePtr zone;
   // The default "Z" is UTC.
-  take(in, "time_zone", zone, integration::find_zone(in.text("time_zone", "Z")));
+  take(in, "time_zone", zone, find_zone(in.text("time_zone", "Z")));
   return zone;
 }
 
 void take_schedule(DefinitionTable& in, const char* name, const char* otherwise,
-                   const integration::ZonePtr& zone, Schedule& into) {
+                   const ZonePtr& zone, Schedule& into) {
   take(in, name, into, Schedule::parse(in.text(name, otherwise), zone));
 }
 
@@ -75,7 +75,7 @@ Result<BackupSettings> BackupSettings::parse(const json::Value& settings) {
     in.problem("recipients",
                "expected the public key of at least one recovery key. Run `mainstay backup keygen` "
                "to create a key");
-  const integration::ZonePtr zone = zone_of(in);
+  const ZonePtr zone = zone_of(in);
   take_schedule(in, "full", "Monday 02:00", zone, out.full);
   take_schedule(in, differential_name(in), "02:00", zone, out.increment);
   out.log_every = in.duration("log_every", Millis{1'000}, Millis{100}, Millis{600'000});

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/fences.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/needs_space.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/schema/schema_cost.hpp"
@@ -130,8 +130,7 @@ bool is_control(const record::Command& command) {
   if (command.kind == record::CommandKind::region) return !record::needs_space(command);
   if (command.actions.empty()) return command.kind == record::CommandKind::fence;
   return std::ranges::all_of(command.actions, [](const record::Action& action) {
-    return action.collection.starts_with('_') ||
-           action.collection.starts_with(integration::hub_prefix);
+    return action.collection.starts_with('_') || action.collection.starts_with(record::hub_prefix);
   });
 }
 

@@ -58,6 +58,7 @@ struct Node::Impl {
   }
   peer_link::LinksConfig links_config() const;
   metrics::MetricsSources metrics_sources();
+  upgrader::Parts upgrader_parts();
   admin::ReporterParts reporter_parts();
   // Returns the parts that the adapter host and the service host share.
   service_host::HostParts host_parts();
@@ -170,11 +171,7 @@ struct Node::Impl {
                     "the cluster or tests another release.",
       .needed = parts.installation != nullptr,
       .start =
-          [this](const Start& start) {
-            return start.spawn<upgrader::Upgrader>(upgrader::Parts{
-                id(), backend.get(), cluster_clock.get(), parts.metrics, parts.installation,
-                parts.start_again, storage, parts.store, stopping_flag()});
-          },
+          [this](const Start& start) { return start.spawn<upgrader::Upgrader>(upgrader_parts()); },
   });
   // The adapter host and the service host run the adapters and services, which depend on the other
   // actors. They start last under their supervisor, so that they stop first.

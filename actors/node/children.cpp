@@ -24,6 +24,8 @@
 #include "runtime/integration/canonical/ledger_indexes.hpp"
 #include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/integration/hub/name_clashes.hpp"
+#include "runtime/integration/operations/new_adapter.hpp"
+#include "runtime/integration/operations/upgrade_checks.hpp"
 #include "runtime/net/tls/signature.hpp"
 #include "runtime/replication/store/commit_note.hpp"
 #include "runtime/replication/store/lost_writes.hpp"
@@ -134,6 +136,19 @@ service_host::HostParts Node::Impl::host_parts() {
   return host;
 }
 
+upgrader::Parts Node::Impl::upgrader_parts() {
+  return {id(),
+          backend.get(),
+          cluster_clock.get(),
+          parts.metrics,
+          parts.installation,
+          &integration::upgrade_checks(),
+          parts.start_again,
+          storage,
+          parts.store,
+          stopping_flag()};
+}
+
 service_host::HostParts Node::Impl::adapter_host_parts() {
   service_host::HostParts host = host_parts();
   host.name = "adapter_host";
@@ -142,6 +157,7 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.crashes = parts.adapter_crashes;
   host.on_announced = [state = state] { state->announcing_adapters = false; };
   host.collections = adapter_host::collections();
+  host.hold_back = integration::rest_new_adapter;
   // The host calls `upkeep` periodically. When an item's unit conversion factors change, the old
   // factors remain only in the item's history, which expires. save_factors() stores them before
   // that. `cursor` holds its position between calls. The upkeep also completes the ledger's

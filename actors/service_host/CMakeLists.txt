@@ -3,7 +3,7 @@ mainstay_library(actors_service_host
           hosted_service.cpp service_host_reports.cpp instance.cpp revocable_view.cpp service_host_placing.cpp
           access_check.cpp
   DEPENDS mainstay_actors_kit mainstay_actors_replica mainstay_cluster mainstay_metrics mainstay_placement mainstay_store mainstay_sys
-  PRIVATE_DEPENDS mainstay_backup mainstay_config)
+  PRIVATE_DEPENDS mainstay_config)
 
 # For the unit tests of service authors. No program of Mainstay links it.
 mainstay_library(actors_sandbox

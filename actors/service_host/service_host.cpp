@@ -12,6 +12,7 @@
 #include "actors/kit/errors.hpp"
 #include "actors/peer_link/peer_link_api.hpp"
 #include "actors/service_host/instance.hpp"
+#include "runtime/base/assert.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
@@ -20,7 +21,7 @@
 #include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/cluster/placement/shards.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
-#include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -84,7 +85,7 @@ bool misses_collection(const HostParts& parts) {
 // because users may have changed it.
 record::Command provide_collection(const std::string& name, const std::string& declaration) {
   record::Condition condition;
-  condition.must_be_absent = !name.starts_with(integration::hub_prefix);
+  condition.must_be_absent = !name.starts_with(record::hub_prefix);
   return record::single(record::declare_rows(name, declaration).actions.front(), condition);
 }
 
@@ -96,7 +97,9 @@ ServiceHost::ServiceHost(caf::actor_config& config, HostParts parts)
       boot_text_{text_of_boot(parts_.boot)},
       port_{*parts_.cluster, *parts_.clock, parts_.node_stopping},
       quarantines_{parts_.tables, parts_.node.value, parts_.crashes},
-      links_{parts_.node.value, parts_.failback_delay} {}
+      links_{parts_.node.value, parts_.failback_delay} {
+  ASSERT(parts_.hold_back || std::string_view{parts_.tables.placed} != placement::adapters.placed);
+}
 
 caf::behavior ServiceHost::make_behavior() {
   kit::route_errors(*this, parts_.name);

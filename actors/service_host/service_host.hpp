@@ -117,6 +117,11 @@ struct HostParts {
   // Does a short piece of work that belongs to no service, and returns whether more is waiting. The
   // leader of the primary region calls it at least once a second.
   std::function<Result<bool>(cluster::Port&)> leader_step = {};
+  // Returns the command that the leader commits instead of assigning the named service to a node,
+  // or nullopt. The host of the adapters must have it, so that none starts too early after a
+  // restore.
+  std::function<std::optional<record::Command>(const record::StateReader&, const std::string& name)>
+      hold_back = {};
 };
 
 // A service moves between three maps of the host:

@@ -16,7 +16,6 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/placement/access.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
-#include "runtime/integration/operations/new_adapter.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {
@@ -79,11 +78,8 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
   record::Command urgent;
   for (placement::Placement& row : placement::plan(input)) {
     if (is_new && !cut_off.contains(row.name)) continue;
-    const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
-    // If the cluster was restored and has not been resumed yet, an adapter that has never been
-    // assigned to a node is paused instead of assigned.
-    if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
-      writes.push_back(*std::move(pause));
+    if (auto instead = parts_.hold_back ? parts_.hold_back(view, row.name) : std::nullopt) {
+      writes.push_back(*std::move(instead));
       continue;
     }
     row.since = time_text(parts_.clock->wall());

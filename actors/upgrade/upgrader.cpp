@@ -26,8 +26,8 @@
 #include <utility>
 
 #include "actors/kit/errors.hpp"
+#include "runtime/base/assert.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/operations/upgrade/progress.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/random.hpp"
@@ -81,6 +81,7 @@ Upgrader::Upgrader(caf::actor_config& config, Parts parts)
       prober_{*parts_.backend, *parts_.clock, parts_.node},
       shadow_reader_{*parts_.backend, port_, *parts_.clock, parts_.node},
       leader_seen_{parts_.clock->monotonic()} {
+  ASSERT(parts_.checks != nullptr);
   self_.node = parts_.node.value;
 }
 
@@ -331,7 +332,8 @@ Result<void> Upgrader::watch_workloads(const upgrade::Plan& plan) {
   std::optional<record::Command> update;
   {
     TRY_ASSIGN(const auto view, port_.view());
-    update = workloads_.observe(*view, plan, workloads_watched_, parts_.clock->wall());
+    update =
+        workloads_.observe(*view, plan, *parts_.checks, workloads_watched_, parts_.clock->wall());
   }
   return update ? write(*std::move(update)) : Result<void>{};
 }
@@ -446,10 +448,9 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const upgrade::Facts seen = facts();
   if (const auto version = upgrade::next_version(plan, seen)) return set_version(plan, *version);
   version_asked_ = {};
-  // An older release would not keep the lot statuses of single items up to date.
-  if (plan.state == upgrade::State::lowering && seen.version < integration::item_lots_version) {
-    TRY_ASSIGN(const bool is_merging, integration::merge_item_statuses(port_));
-    if (is_merging) return {};
+  if (plan.state == upgrade::State::lowering) {
+    TRY_ASSIGN(const bool has_more, parts_.checks->downgrade_records(port_, seen.version));
+    if (has_more) return {};
   }
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
   const auto further = upgrade::next(plan, seen, wall);

@@ -36,6 +36,7 @@
 #include "runtime/api/backend.hpp"
 #include "runtime/base/metrics/node_metrics.hpp"
 #include "runtime/cluster/node_port.hpp"
+#include "runtime/operations/upgrade/application_checks.hpp"
 #include "runtime/operations/upgrade/installation.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/sys/clock.hpp"
@@ -52,6 +53,7 @@ struct Parts {
   const sys::Clock* clock = nullptr;
   metrics::NodeMetrics* metrics = nullptr;
   upgrade::Installation* installation = nullptr;
+  const upgrade::ApplicationChecks* checks = nullptr;
   std::function<void()> start_again;  // Drains the node and restarts it with the selected release.
   std::shared_ptr<storage::SharedState> storage;
   store::NodeStore* store = nullptr;

@@ -16,7 +16,6 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/placement/health.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
-#include "runtime/integration/hub/status/adapter_health.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::upgrader {
@@ -68,12 +67,12 @@ std::optional<Workload> workload_of(const placement::Health& health) {
 }
 
 // Returns the workloads as reported by the nodes that run `release`. The keys have the form
-// "service 'name'" or "adapter 'name'".
+// "service 'name'" or "adapter 'name'". `stalls` is the result of stalled_adapters().
 std::map<std::string, Workload> workloads_under(const std::string& release,
                                                 const record::StateReader& view,
-                                                const upgrade::Plan& plan, WallTime wall) {
+                                                const upgrade::Plan& plan,
+                                                const std::map<std::string, std::string>& stalls) {
   std::map<std::string, Workload> all;
-  const auto flows = integration::adapter_health(view, wall, {});
   for (const placement::Tables* tables : {&placement::services, &placement::adapters}) {
     // The nodes that run the other release. Their reports are ignored.
     std::set<std::uint64_t> nodes_of_other_release;
@@ -87,15 +86,11 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
     for (const auto& [name, health] : placement::health_of(view, *tables, nodes_of_other_release)) {
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
-      // An adapter's heartbeats (`flows`) can override its reported state, for example to show a
-      // stall.
+      // An adapter can be stalled although its node reports that it works.
       const bool is_up = one->state == Workload::State::working;
-      const auto flow = flows.find(name);
-      if (is_up && tables == &placement::adapters && flow != flows.end() &&
-          is_stalled(flow->second.state))
-        one = {Workload::State::stalled, flow->second.detail.empty()
-                                             ? std::string{to_string(flow->second.state)}
-                                             : flow->second.detail};
+      const auto stall = stalls.find(name);
+      if (is_up && tables == &placement::adapters && stall != stalls.end())
+        one = {Workload::State::stalled, stall->second};
       all.emplace(fmt::format("{} '{}'", tables->one, name), *std::move(one));
     }
   }
@@ -105,8 +100,9 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
 }  // namespace
 
 std::optional<record::Command> WorkloadWatch::observe(const record::StateReader& view,
-                                                      const upgrade::Plan& plan, MonotonicTime now,
-                                                      WallTime wall) {
+                                                      const upgrade::Plan& plan,
+                                                      const upgrade::ApplicationChecks& checks,
+                                                      MonotonicTime now, WallTime wall) {
   if (plan.number != plan_) *this = {};
   plan_ = plan.number;
   const auto stored = record::find_value(view, upgrade::rows, workloads_key);
@@ -116,14 +112,15 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
   // `worked` maps a workload's name to whether it worked under the old release. For an adapter, the
   // entry "<name> upgraded" records that it has worked under the target release.
   json::Value worked = known;
+  const auto stalls = checks.stalled_adapters(view, wall);
   // Step 1: record which workloads work on the nodes that still run the old release.
-  for (const auto& [name, one] : workloads_under(plan.from, view, plan, wall))
+  for (const auto& [name, one] : workloads_under(plan.from, view, plan, stalls))
     if (one.state != Workload::State::starting)
       worked.set(name, json::Value::boolean(one.state == Workload::State::working));
   // Step 2: rebuild `outages_` from the upgraded nodes. An outage that continues keeps its start
   // time from `before`.
   auto before = std::exchange(outages_, {});
-  for (const auto& [name, one] : workloads_under(plan.to, view, plan, wall)) {
+  for (const auto& [name, one] : workloads_under(plan.to, view, plan, stalls)) {
     const std::string upgraded = name + " upgraded";
     if (one.state == Workload::State::working && name.starts_with(placement::adapters.one))
       worked.set(upgraded, json::Value::boolean(true));

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "runtime/base/time.hpp"
+#include "runtime/operations/upgrade/application_checks.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/state.hpp"
 
@@ -21,6 +22,7 @@ class WorkloadWatch {
   // Checks all services and adapters. Returns the command that updates the row "workloads", if the
   // row has changed.
   std::optional<record::Command> observe(const record::StateReader& view, const upgrade::Plan& plan,
+                                         const upgrade::ApplicationChecks& checks,
                                          MonotonicTime now, WallTime wall);
 
   // Returns false while a service or adapter does not work under the target release. The upgrade

@@ -15,9 +15,12 @@ endif()
 set(MAINSTAY_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/mainstay)
 set(MAINSTAY_HEADER_DIR ${CMAKE_INSTALL_INCLUDEDIR}/mainstay)
 
-# Everything that `cmake --install` copies. ./quickstart builds this target.
+# Everything that `cmake --install` needs. ./quickstart builds this target, which omits the optional parts that no tutorial uses.
 add_custom_target(mainstay_product)
 add_dependencies(mainstay_product mainstayd mainstay ${MAINSTAY_INSTALL_TARGETS})
+if(NOT MAINSTAY_QUICK)
+  add_dependencies(mainstay_product mainstay_tryton)
+endif()
 
 # The programs install themselves, beside where they are made.
 install(TARGETS ${MAINSTAY_INSTALL_TARGETS} EXPORT mainstay-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})

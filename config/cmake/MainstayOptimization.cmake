@@ -24,7 +24,24 @@ if(MAINSTAY_QUICK)
   set(MAINSTAY_FLAGS_speed -Oz)
   string(APPEND CMAKE_CXX_FLAGS_RELWITHDEBINFO " -g0")
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0) # Each target is one unit, unless it sets its own size.
+  add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=524288>) # Most units then collect no garbage.
+  if(MAINSTAY_PCH AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(MAINSTAY_PCH_TEMPLATES ${CMAKE_CURRENT_LIST_DIR}/pch_templates.hpp) # mainstay_base defines the instances that it declares.
+  endif()
 endif()
+
+# mainstay_split_units(TARGET) divides a large library of the quick build evenly into units, in the order of its list of sources. Smaller
+# units would make edits cheaper and the first build slower, because each unit compiles its own copies of the templates that it uses.
+function(mainstay_split_units TARGET)
+  if(MAINSTAY_QUICK)
+    set(sources_max 40)
+    get_target_property(sources ${TARGET} SOURCES)
+    list(LENGTH sources count)
+    math(EXPR units "(${count} + ${sources_max} - 1) / ${sources_max}")
+    math(EXPR size "(${count} + ${units} - 1) / ${units}")
+    set_target_properties(${TARGET} PROPERTIES UNITY_BUILD_BATCH_SIZE ${size})
+  endif()
+endfunction()
 
 # Each kind of precompiled header holds pch.hpp and these headers.
 set(MAINSTAY_PCH_runtime "")
@@ -54,7 +71,7 @@ function(mainstay_add_pch NAME KIND LEVEL)
   if(KIND MATCHES "_test$")
     target_link_libraries(${NAME} PRIVATE GTest::gmock)
   endif()
-  target_precompile_headers(${NAME} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.hpp ${MAINSTAY_PCH_${KIND}})
+  target_precompile_headers(${NAME} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.hpp ${MAINSTAY_PCH_TEMPLATES} ${MAINSTAY_PCH_${KIND}})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # clang stores absolute paths in a precompiled header, so clones cannot share one. They can still share object files: ccache hashes the
     # .sum file instead, and sees the headers themselves in the preprocessor's output.
@@ -85,6 +102,9 @@ function(mainstay_use_pch TARGET KIND)
     endif()
     target_compile_options(${TARGET} PRIVATE -fPIC) # Programs then have the same flags as libraries.
     target_precompile_headers(${TARGET} REUSE_FROM ${pch})
+    if(MAINSTAY_PCH_TEMPLATES AND NOT "${TARGET}" STREQUAL "mainstay_base")
+      target_link_libraries(${TARGET} PRIVATE mainstay_base)
+    endif()
     if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang") # These options show the precompiled headers' text to ccache.
       get_target_property(headers ${pch} PRECOMPILE_HEADERS)
       list(TRANSFORM headers REPLACE "^<?([^>]+)>?$" "SHELL:-include \"\\1\"")

@@ -1,8 +1,9 @@
-# mainstay_library(NAME [SOURCES ...] [UNOPTIMIZED ...] [COLD ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
+# mainstay_library(NAME [NO_INSTALL] [SOURCES ...] [UNOPTIMIZED ...] [COLD ...] [DEPENDS ...] [PRIVATE_DEPENDS ...])
 #   One static library per folder. NAME is the folder's layer name (base, consensus, actors_kit ...), the target mainstay_<NAME>,
 #   for users of the package mainstay::<NAME>. Includes are written from the top of the tree: "runtime/base/result.hpp".
 #   UNOPTIMIZED lists further sources, which never handle bulk data (MainstayOptimization.cmake). COLD lists further sources of a
 #   request layer, which ordinary reads and writes do not pass through. Only the quick build leaves these unoptimized.
+#   A library with NO_INSTALL is neither installed nor built by ./quickstart.
 # mainstay_fuzzer(NAME [SOURCES ...] [DEPENDS ...])
 #   One libFuzzer program (only with MAINSTAY_FUZZ); ctest runs it for a short while, on the corpus in corpus/<NAME> if there is one.
 # mainstay_mutants_library(TARGET LAYERS ... [SOURCES ...])
@@ -16,7 +17,7 @@ add_custom_target(mainstay_generated)
 add_custom_target(mainstay_fuzzers)
 
 function(mainstay_library NAME)
-  cmake_parse_arguments(ARG "" "" "SOURCES;UNOPTIMIZED;COLD;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
+  cmake_parse_arguments(ARG "NO_INSTALL" "" "SOURCES;UNOPTIMIZED;COLD;DEPENDS;PRIVATE_DEPENDS" ${ARGN})
   if(MAINSTAY_QUICK)
     list(APPEND ARG_UNOPTIMIZED ${ARG_COLD})
   else()
@@ -25,10 +26,11 @@ function(mainstay_library NAME)
   set(target mainstay_${NAME})
   if(ARG_SOURCES)
     add_library(${target} STATIC ${ARG_SOURCES})
+    mainstay_split_units(${target})
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:mainstay_options> ${ARG_PRIVATE_DEPENDS})
     set(kind runtime)
-    if(NAME STREQUAL "tool")
+    if(NAME MATCHES "^tool")
       set(kind tool)
     elseif(NAME MATCHES "^actors_" AND NOT NAME MATCHES "^actors_adapters_") # Adapters are plain classes, without actors.
       set(kind actors)
@@ -40,6 +42,7 @@ function(mainstay_library NAME)
     endif()
     if(ARG_UNOPTIMIZED)
       add_library(${target}_unoptimized OBJECT ${ARG_UNOPTIMIZED})
+      mainstay_split_units(${target}_unoptimized)
       target_link_libraries(${target}_unoptimized PRIVATE mainstay_options ${ARG_DEPENDS} ${ARG_PRIVATE_DEPENDS})
       mainstay_use_pch(${target}_unoptimized ${kind})
       target_sources(${target} PRIVATE $<TARGET_OBJECTS:${target}_unoptimized>)
@@ -54,7 +57,9 @@ function(mainstay_library NAME)
   target_compile_features(${target} ${scope} cxx_std_23)
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${NAME})
   add_library(mainstay::${NAME} ALIAS ${target})
-  set(MAINSTAY_INSTALL_TARGETS "${MAINSTAY_INSTALL_TARGETS};${target}" CACHE INTERNAL "")
+  if(NOT ARG_NO_INSTALL)
+    set(MAINSTAY_INSTALL_TARGETS "${MAINSTAY_INSTALL_TARGETS};${target}" CACHE INTERNAL "")
+  endif()
 endfunction()
 
 function(mainstay_fuzzer NAME)

@@ -38,7 +38,9 @@
 #include "runtime/base/time.hpp"
 
 // Nothing calls these functions. clang stores the templates that they use in the precompiled
-// header, instead of instantiating them again for each source file.
+// header, instead of instantiating them again for each source file. GCC cannot do that, and would
+// instantiate all of them in every unit.
+#ifdef __clang__
 namespace mainstay::precompiled {
 
 template <class T>
@@ -70,3 +72,4 @@ inline std::string use_templates(const std::string& text, std::string_view view)
 }
 
 }  // namespace mainstay::precompiled
+#endif

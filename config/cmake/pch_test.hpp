@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#ifdef __clang__
 namespace mainstay::precompiled {
 
 // Nothing calls this function. It makes clang instantiate the common gtest templates once, in the
@@ -22,3 +23,4 @@ inline void use_matchers(const std::string& text, const std::vector<std::string>
 }
 
 }  // namespace mainstay::precompiled
+#endif

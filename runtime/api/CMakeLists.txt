@@ -10,14 +10,12 @@ add_custom_command(OUTPUT ${document} ${CMAKE_CURRENT_BINARY_DIR}/openapi.json
 mainstay_library(api
   SOURCES access.cpp admission.cpp author.cpp balances.cpp batch.cpp body.cpp commands.cpp entries.cpp origin.cpp reading.cpp
           records.cpp render.cpp request_parts.cpp transactions.cpp writing.cpp
-  COLD ${document} actor_deletion.cpp actors.cpp ../integration/api/adapters.cpp alerts.cpp ../integration/api/answers.cpp audit.cpp audit_list.cpp backups.cpp changes.cpp
-       cluster.cpp cluster_time.cpp collections.cpp conflicts.cpp ../integration/api/definitions.cpp doctor.cpp events.cpp feed.cpp ../integration/api/flow_picture.cpp
-       ../integration/api/flow_position.cpp ../integration/api/flow_remap.cpp
-       ../integration/api/flows.cpp foreign_session.cpp health.cpp history.cpp identity.cpp index_bounds.cpp index_query.cpp
-       ../integration/api/item_factors.cpp ../integration/api/letter_groups.cpp ../integration/api/letters.cpp long_read.cpp metric_history.cpp nodes.cpp ../integration/api/notices.cpp operations.cpp
-       planned_change.cpp ../integration/api/previews.cpp ../integration/api/purge.cpp ../integration/api/reconciliations.cpp record_restore.cpp recovery.cpp region_pages.cpp region_unsent.cpp
-       regions.cpp retention.cpp service_letters.cpp services.cpp sign_in.cpp sla.cpp steering.cpp stranger_limits.cpp times.cpp
-       tokens.cpp ../integration/api/trace.cpp undone_turns.cpp upgrade.cpp zones.cpp
-  DEPENDS mainstay_base mainstay_cluster mainstay_sys mainstay_config mainstay_http mainstay_integration mainstay_record mainstay_region
+  COLD ${document} actor_deletion.cpp actors.cpp alerts.cpp application.cpp audit.cpp audit_list.cpp backups.cpp changes.cpp cluster.cpp
+       cluster_time.cpp collections.cpp conflicts.cpp doctor.cpp events.cpp feed.cpp foreign_session.cpp health.cpp history.cpp
+       identity.cpp index_bounds.cpp index_query.cpp long_read.cpp metric_history.cpp nodes.cpp operations.cpp planned_change.cpp
+       record_filter.cpp record_restore.cpp recovery.cpp region_pages.cpp region_unsent.cpp regions.cpp retention.cpp row_changes.cpp
+       service_letters.cpp services.cpp sign_in.cpp sla.cpp steering.cpp stranger_limits.cpp times.cpp tokens.cpp undone_turns.cpp
+       upgrade.cpp zones.cpp
+  DEPENDS mainstay_base mainstay_cluster mainstay_sys mainstay_config mainstay_http mainstay_placement mainstay_record mainstay_region
           mainstay_upgrade
-  PRIVATE_DEPENDS mainstay_answers mainstay_doctor mainstay_events mainstay_metrics mainstay_text mainstay_tls Boost::json fmt::fmt)
+  PRIVATE_DEPENDS mainstay_doctor mainstay_events mainstay_metrics mainstay_tls Boost::json fmt::fmt)

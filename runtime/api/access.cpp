@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 
+#include "runtime/api/application.hpp"
 #include "runtime/api/oidc/provider.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
@@ -37,7 +38,6 @@ constexpr Access table[] = {
     {Method::remove, "/v1/collections/{collection}/records/{key}", Role::writer, true},
     {Method::get, "/v1/collections/{collection}/records/{key}/history", Role::reader, true},
     {Method::post, "/v1/collections/{collection}/records/{key}/restore", Role::writer, true},
-    {Method::post, "/v1/collections/{collection}/records/{key}/preview", Role::writer, true},
     {Method::post, "/v1/collections/{collection}/entries", Role::writer, true},
     {Method::get, "/v1/collections/{collection}/entries", Role::reader, true},
     {Method::get, "/v1/collections/{collection}/balances", Role::reader, true},
@@ -48,10 +48,6 @@ constexpr Access table[] = {
     // their handlers.
     {Method::post, "/v1/transactions", Role::writer},
     {Method::post, "/v1/batch", Role::writer},
-    {Method::get, "/v1/stock", Role::reader},
-    {Method::get, "/v1/orders", Role::reader},
-    {Method::get, "/v1/recall", Role::reader},
-    {Method::get, "/v1/search", Role::reader},
     {Method::get, "/v1/changes", Role::reader},
     {Method::get, "/v1/operations/{operation}", Role::reader},
     {Method::post, "/v1/operations/{operation}/fence", Role::writer},
@@ -113,50 +109,8 @@ constexpr Access table[] = {
     {Method::post, "/v1/upgrade/resume", Role::operating},
     {Method::post, "/v1/upgrade/back", Role::operating},
     {Method::post, "/v1/upgrade/finalize", Role::admin},
-    // The handlers of the integration hub's routes check the access to the hub's collections.
-    {Method::get, "/v1/adapters", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}/definition", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/test", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/pause", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/resume", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/forget", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/trust", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/move", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/backfill", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/sweep", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/remap", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/reconcile", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/replay", Role::operating},
-    {Method::get, "/v1/adapters/{adapter}/position", Role::reader},
-    {Method::post, "/v1/adapters/{adapter}/position", Role::operating},
-    {Method::get, "/v1/adapters/{adapter}/shrink", Role::reader},
-    {Method::post, "/v1/adapters/{adapter}/shrink", Role::operating},
-    {Method::post, "/v1/collections/{collection}/purge", Role::operating, true},
-    {Method::get, "/v1/items/{item}/factors", Role::reader},
-    {Method::remove, "/v1/items/{item}/factors/{factor}", Role::operating},
-    {Method::post, "/v1/erase", Role::admin},
     {Method::remove, "/v1/actors/{kind}", Role::operating, true},
     {Method::remove, "/v1/actors/{kind}/{key}", Role::operating, true},
-    {Method::get, "/v1/adapters/{adapter}/letters", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}/letters/{letter}", Role::reader},
-    {Method::put, "/v1/adapters/{adapter}/letters/{letter}", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/letters/{letter}/replay", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/letters/{letter}/discard", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/letters/{letter}/preview", Role::operating},
-    {Method::get, "/v1/letter-groups", Role::reader},
-    {Method::post, "/v1/adapters/{adapter}/letter-groups/{group}/replay", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/letter-groups/{group}/discard", Role::operating},
-    {Method::get, "/v1/flows", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}/operations", Role::reader},
-    {Method::get, "/v1/trace/{key}/summary", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}/reconciliations", Role::reader},
-    {Method::get, "/v1/adapters/{adapter}/discrepancies", Role::reader},
-    {Method::post, "/v1/adapters/{adapter}/discrepancies/explain", Role::operating},
-    {Method::post, "/v1/adapters/{adapter}/discrepancies/reopen", Role::operating},
-    {Method::get, "/v1/adapters/{adapter}/notices", Role::reader},
-    {Method::post, "/v1/adapters/{adapter}/notices/dismiss", Role::operating},
-    {Method::get, "/v1/trace/{key}", Role::reader},
     {Method::get, "/v1/sla", Role::reader},
     {Method::get, "/v1/metrics/history", Role::reader},
     {Method::get, "/v1/events", Role::reader},
@@ -187,7 +141,7 @@ bool affects_all_collections(const Access& access) {
   if (access.method == Method::get || access.collection || path == "/v1/cluster/transfer")
     return false;
   return path.starts_with("/v1/cluster/") || path.starts_with("/v1/region/") ||
-         path.starts_with("/v1/zones/") || path == "/v1/erase";
+         path.starts_with("/v1/zones/") || access.affects_all;
 }
 
 void public_token_fields(json::Fields& f, TokenRecord& token) {
@@ -229,15 +183,17 @@ std::optional<Role> role_of(std::string_view name) {
   return std::nullopt;
 }
 
-std::span<const Access> access_table() {
-  return table;
+std::vector<Access> access_table(const Application& application) {
+  std::vector<Access> all(std::begin(table), std::end(table));
+  all.append_range(application.access_table());
+  return all;
 }
 
-const Access* find_access(Method method, std::string_view pattern) {
-  const auto at = std::find_if(std::begin(table), std::end(table), [&](const Access& row) {
-    return row.method == method && row.pattern == pattern;
-  });
-  return at == std::end(table) ? nullptr : at;
+const Access* find_access(const Application& application, Method method, std::string_view pattern) {
+  for (const auto rows : {std::span<const Access>{table}, application.access_table()})
+    for (const Access& row : rows)
+      if (row.method == method && row.pattern == pattern) return &row;
+  return nullptr;
 }
 
 Result<void> Principal::enter(const Access& access) {

@@ -32,12 +32,28 @@ struct Access {
   std::string_view pattern;
   Role role;
   bool collection = false;  // True if the first variable part of the path is a collection's name.
+  // True if the route requires a token that is not restricted to some collections. That is implied
+  // for changes to the cluster, its regions and its zones.
+  bool affects_all = false;
 };
 
-// Returns all routes of the API. A request for any other route is not handled.
-std::span<const Access> access_table();
+// A GrantRule names the built-in collections to which a route's handler requires access. GET
+// /v1/identity uses the rules to predict whether a request would be allowed. A route uses the first
+// rule whose `route` is a prefix of its path pattern, with or without the method in front. A test
+// compares the rules with the handlers.
+struct GrantRule {
+  std::string_view route;
+  std::vector<const char*> collections;
+};
+
+class Application;
+
+// Returns the routes of the runtime and of the application. A request for any other route is not
+// handled.
+std::vector<Access> access_table(const Application& application);
 // Returns null if the route is not in the table.
-const Access* find_access(http::Method method, std::string_view pattern);
+const Access* find_access(const Application& application, http::Method method,
+                          std::string_view pattern);
 
 // The authenticated client of a request, with its permissions.
 struct Principal {

@@ -5,7 +5,7 @@
 //
 // - Each actor's state is a record in the collection that has the kind's name.
 // - The "mail" collection holds the kind's messages, timers and dead letters, each in its own
-//   "lane". integration::ActorMail builds the commands that delete them.
+//   "lane". cluster::ActorMail builds the commands that delete them.
 // - The placement rows assign the kind's shards to nodes.
 //
 // record::guarded_remove() and guarded_put() build writes that fail if the record has changed since
@@ -14,9 +14,9 @@
 
 #include "runtime/api/body.hpp"
 #include "runtime/api/planned_change.hpp"
-#include "runtime/api/purge.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/cluster/actor_effects.hpp"
 #include "runtime/cluster/actor_mail.hpp"
@@ -101,8 +101,7 @@ std::uint64_t count_actor_states(const record::StateReader& view, const ActorDel
 // share one position in the feed.
 void note_waiting_change(const record::StateReader& view, const ActorDeletion& deletion,
                          json::Value& response) {
-  if (!deletion.key.empty() &&
-      integration::ActorMail{view, deletion.kind}.awaits_change(deletion.key))
+  if (!deletion.key.empty() && cluster::ActorMail{view, deletion.kind}.awaits_change(deletion.key))
     response.set("awaits_change", json::Value::boolean(true));
 }
 
@@ -140,7 +139,7 @@ PlannedChange plan_actor_deletion(const record::StateReader& view, const ActorDe
 // Returns the command that deletes some of the actor's messages and timers. The command that
 // deletes the last of them also deletes the actor's state.
 record::Command delete_one_actor(const record::StateReader& view, ActorDeletion& deletion) {
-  auto removal = integration::ActorMail{view, deletion.kind}.remove(deletion.key);
+  auto removal = cluster::ActorMail{view, deletion.kind}.remove(deletion.key);
   deletion.has_more = !removal.is_complete;
   if (removal.is_complete && count_actor_states(view, deletion) != 0)
     record::append(removal.command, record::guarded_remove(view, deletion.kind, deletion.key));
@@ -201,7 +200,7 @@ record::Command delete_actor_kind(const record::StateReader& view, ActorDeletion
   if (deletion.is_standby) return command;
   if (command.actions.empty()) command = delete_actor_states(view, deletion);
   if (command.actions.empty())
-    command = integration::ActorMail{view, deletion.kind}.remove_all().command;
+    command = cluster::ActorMail{view, deletion.kind}.remove_all().command;
   deletion.has_more = !command.actions.empty();
   if (deletion.has_more || record::read_pairing(view).is_paired()) return command;
   return record::single({record::ActionKind::undeclare,

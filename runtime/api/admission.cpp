@@ -287,7 +287,7 @@ Result<void> still_admitted(const Call& call, const record::StateReader& view) {
 }
 
 void Routes::add(http::Method method, std::string_view pattern, Handler handler) {
-  const Access* access = find_access(method, pattern);
+  const Access* access = find_access(context_->application(), method, pattern);
   ASSERT_MSG(access != nullptr, "every route stands in the table of access");
   const bool opened = context_->options.metrics_open && pattern == "/metrics";
   router_.add(method, pattern,
@@ -331,13 +331,11 @@ void add_routes(http::Router& router, Backend& backend, const sys::Clock& clock,
   add_region_page_routes(routes);
   add_unsent_routes(routes);
   add_conflict_routes(routes);
-  add_adapter_routes(routes);
-  add_letter_routes(routes);
-  add_reconciliation_routes(routes);
+  add_actor_deletion_routes(routes);
+  context->application().add_routes(routes);
   add_service_routes(routes);
   add_backup_routes(routes);
   add_upgrade_routes(routes);
-  add_trace_routes(routes);
   add_health_routes(routes);
 }
 

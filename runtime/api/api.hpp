@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "runtime/api/application.hpp"
 #include "runtime/api/backend.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/net/http/router.hpp"
@@ -21,10 +22,6 @@ namespace mainstay::metrics {
 class History;
 }
 
-namespace mainstay::integration {
-struct Definitions;
-}
-
 namespace mainstay::api {
 
 // Passes a call for a durable actor to the node's router (see router::RouteCall). It must be
@@ -32,11 +29,9 @@ namespace mainstay::api {
 using CallActor = std::function<void(wire::ActorCall, MonotonicTime deadline, bool is_patient,
                                      std::function<void(wire::ActorReply)> done)>;
 
-struct SampleFile;
-
 struct ApiOptions {
-  // Returns this node's adapter definitions, if it has any. It is called on HTTP threads.
-  std::function<std::shared_ptr<const integration::Definitions>()> adapters;
+  // The application whose routes are served with those of the runtime. It must not be null.
+  std::shared_ptr<const Application> application = std::make_shared<const Application>();
   Millis deadline_default{limits::request_ms_default};  // The deadline of a request that sets none.
   bool metrics = true;                                  // Whether /metrics is served.
   bool auth_enabled = true;          // If false, every client has the role admin.
@@ -49,11 +44,6 @@ struct ApiOptions {
   // Sends a test alert, and passes the result to its argument on any thread. It may be empty.
   std::function<void(const std::function<void(Result<json::Value>)>&)> test_alerts = {};
   CallActor call_actor = {};
-  // Returns the files of an adapter that `adapters` lists, without secrets. It may be empty.
-  std::function<json::Value(const std::string& adapter)> show_definition = {};
-  // Tests a sample file against an adapter's definition, and passes the result to the callback on
-  // any thread. It may be empty.
-  std::function<void(SampleFile, std::function<void(Result<json::Value>)>)> test_sample = {};
 };
 
 // Adds all routes to the router. `backend` and `clock` must outlive the router. Handlers run on

@@ -1,5 +1,5 @@
 // The audit log. Every administrative call is recorded as a record in the collection _audit and as
-// a line in the node's log. Internal to runtime/api.
+// a line in the node's log.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,4 @@
 // Determines the author that is stored with a request's changes, and reports authors in responses.
-// Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"

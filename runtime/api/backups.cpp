@@ -12,13 +12,13 @@
 
 #include "runtime/api/body.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/recovery.hpp"
 #include "runtime/cluster/repository_name.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -74,7 +74,7 @@ void list_reports(const CallPtr& call) {
   static constexpr const char* collection = is_backup ? backups::states : backups::drills;
   const WallTime now = call->context->clock.wall();
   const auto asked = [&call]() -> Result<ListRequest> {
-    TRY(need_flows(call->principal, {collection}));
+    TRY(need_collections(call->principal, {collection}));
     return placed_list_of(*call, services);
   }();
   const cluster::ClusterView cluster = call->context->backend.cluster();
@@ -120,7 +120,7 @@ struct RunRequest {
 
 Result<RunRequest> run_request_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
-  TRY(need_flows(call.principal, {backups::requests}));
+  TRY(need_collections(call.principal, {backups::requests}));
   RunRequest run;
   TRY_ASSIGN(run.service, placed_name_of(call.request, services));
   if (call.request.body.empty()) return run;
@@ -207,7 +207,7 @@ struct UpkeepRequest {
 
 Result<UpkeepRequest> upkeep_request_of(const Call& call, bool verifies, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
-  TRY(need_flows(call.principal, {backups::requests}));
+  TRY(need_collections(call.principal, {backups::requests}));
   UpkeepRequest asked;
   TRY_ASSIGN(asked.service, placed_name_of(call.request, services));
   if (call.request.body.empty()) return asked;
@@ -314,7 +314,7 @@ Result<Write> write_to_forget_service(const record::StateReader& view, const std
 void forget_service(const CallPtr& call) {
   const auto name = [&call]() -> Result<std::string> {
     TRY(check_query(call->request, {"dry_run"}));
-    TRY(need_flows(call->principal, {backups::requests}));
+    TRY(need_collections(call->principal, {backups::requests}));
     return placed_name_of(call->request, services);
   }();
   if (!name) return call->refuse(name.error());

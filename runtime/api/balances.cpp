@@ -377,7 +377,9 @@ Result<std::string> summed_page(const record::StateReader& view, const BalanceRe
   return last;
 }
 
-Result<Response> balances_response(const record::StateReader& view, const BalanceRequest& request) {
+Result<Response> balances_response(const Context& context, const record::StateReader& view,
+                                   const BalanceRequest& request) {
+  TRY(collection_in(context, view, request.collection));
   TRY_ASSIGN(const LedgerDeclaration ledger, ledger_in(view, request.collection));
   TRY_ASSIGN(const Plan plan, plan_of(ledger, request));
   if (!request.after.empty() && !is_own_cursor(plan, request.after)) return foreign_cursor();
@@ -389,9 +391,10 @@ Result<Response> balances_response(const record::StateReader& view, const Balanc
   return response;
 }
 
-Result<Response> balance_page(const record::StateReader& view, const Request& request) {
+Result<Response> balance_page(const Context& context, const record::StateReader& view,
+                              const Request& request) {
   TRY_ASSIGN(const BalanceRequest balances, balance_request_of(request));
-  return balances_response(view, balances);
+  return balances_response(context, view, balances);
 }
 
 // Returns true for format=csv. If the ledger has a dimension named "format", the parameter is a
@@ -409,7 +412,7 @@ void list_balances(const CallPtr& call) {
   const auto request = balance_request_of(call->request);
   if (request && wants_balance_sheet(*call))
     return answer_whole_list(call, {"balances", {}, balance_page});
-  read_asked(call, request, balances_response);
+  read_asked(call, request, with_context(*call, balances_response));
 }
 
 }  // namespace

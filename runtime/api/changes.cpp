@@ -219,15 +219,15 @@ void read_page(const std::shared_ptr<PageWait>& page) {
 
 // Returns the revision after which the feed starts. All checks run here, so that an invalid request
 // gets an HTTP error before a stream begins.
-Result<record::Revision> start_of(const record::StateReader& view, const FeedRequest& request,
-                                  const std::string& history) {
+Result<record::Revision> start_of(const Context& context, const record::StateReader& view,
+                                  const FeedRequest& request, const std::string& history) {
   const record::Revision newest = view.counters().revision;
   if (request.after && request.history.value_or(history) != history)
     return fail(Errc::compacted, "revision " + std::to_string(*request.after) +
                                      " is no longer valid, because the cluster was restored or "
                                      "recreated after that revision");
   if (request.collections)
-    for (const std::string& name : *request.collections) TRY(collection_in(view, name));
+    for (const std::string& name : *request.collections) TRY(collection_in(context, view, name));
   // Rejects a revision (`after`) from another region or from before a restore. Revision numbers are
   // divided into ranges, and each restore moves the cluster to a higher range. A second region is
   // also created by a restore.
@@ -254,7 +254,7 @@ void begin(const CallPtr& call, const FeedRequest& request) {
   auto view = call->backend().view();
   if (!view) return call->refuse(view.error());
   const std::string history = history_of(*call);
-  const auto after = start_of(**view, request, history);
+  const auto after = start_of(*call->context, **view, request, history);
   Feed feed{request, call->principal, after ? *after : 0};
   if (!after) return refuse_feed(*call, feed, after.error(), **view);
   if (request.form != FeedForm::page)

@@ -142,8 +142,9 @@ void append_collection(std::string& out, std::string_view name, const record::Co
   out += fmt::format("],\"managed\":{}}}", !check_writable(std::string{name}));
 }
 
-Result<Response> collection_response(const record::StateReader& view, const std::string& name) {
-  TRY_ASSIGN(const auto row, collection_in(view, name));
+Result<Response> collection_response(const Context& context, const record::StateReader& view,
+                                     const std::string& name) {
+  TRY_ASSIGN(const auto row, collection_in(context, view, name));
   const auto declared = view.find_record(record::system_collection::collections, name);
   if (!row || !declared || declared->tombstone)
     return fail(Errc::not_found,
@@ -163,8 +164,8 @@ void read_collection(const CallPtr& call) {
     return need_of(call->request);
   }();
   if (!need) return call->refuse(need.error());
-  read(call, *need, [name = call->request.captures.at(0)](const record::StateReader& view) {
-    return collection_response(view, name);
+  read(call, *need, [call](const record::StateReader& view) {
+    return collection_response(*call->context, view, call->request.captures.at(0));
   });
 }
 

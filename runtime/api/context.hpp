@@ -1,5 +1,5 @@
-// The context and the request data that every handler of the HTTP API receives. Internal to
-// runtime/api.
+// The context and the request data that every handler of the HTTP API receives, including
+// the handlers of an Application.
 #pragma once
 
 #include <memory>
@@ -8,9 +8,6 @@
 #include "runtime/api/access.hpp"
 #include "runtime/api/api.hpp"
 #include "runtime/api/stranger_limits.hpp"
-#include "runtime/integration/hub/letters/letter_counter.hpp"
-#include "runtime/integration/hub/letters/letter_groups.hpp"
-#include "runtime/integration/hub/purge/order_links.hpp"
 
 namespace mainstay::api {
 
@@ -22,17 +19,11 @@ struct Context {
   oidc::Provider* provider = nullptr;
   // The limits on the load that clients without a valid token can cause.
   std::shared_ptr<StrangerLimits> strangers = std::make_shared<StrangerLimits>();
-  // Caches about the integration hub's dead letters ("letters").
-  std::shared_ptr<integration::LetterCounter> letters =
-      std::make_shared<integration::LetterCounter>();
-  std::shared_ptr<integration::LetterIndex> letter_index =
-      std::make_shared<integration::LetterIndex>();
   // The rate limit for log lines about rejected requests. It is separate from `strangers`, so that
   // these lines do not use up the allowance for audit entries.
   std::shared_ptr<StrangerLimits> rejections = std::make_shared<StrangerLimits>();
-  // A cache of the links between orders, which all pages of a purge share.
-  std::shared_ptr<integration::OrderLinks> order_links =
-      std::make_shared<integration::OrderLinks>();
+
+  const Application& application() const { return *options.application; }
 };
 using ContextPtr = std::shared_ptr<const Context>;
 
@@ -86,6 +77,7 @@ void add_balance_routes(Routes& routes);
 void add_transaction_routes(Routes& routes);
 void add_batch_routes(Routes& routes);
 void add_actor_routes(Routes& routes);
+void add_actor_deletion_routes(Routes& routes);
 void add_change_routes(Routes& routes);
 void add_operation_routes(Routes& routes);
 void add_token_routes(Routes& routes);
@@ -96,13 +88,9 @@ void add_region_page_routes(Routes& routes);
 void add_unsent_routes(Routes& routes);
 void add_conflict_routes(Routes& routes);
 void add_retention_routes(Routes& routes);
-void add_adapter_routes(Routes& routes);
-void add_letter_routes(Routes& routes);
-void add_reconciliation_routes(Routes& routes);
 void add_service_routes(Routes& routes);
 void add_backup_routes(Routes& routes);
 void add_upgrade_routes(Routes& routes);
-void add_trace_routes(Routes& routes);
 void add_health_routes(Routes& routes);
 
 }  // namespace mainstay::api

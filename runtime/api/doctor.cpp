@@ -66,10 +66,10 @@ class LocalReader {
  public:
   explicit LocalReader(const Call& call) : headers_{call.request.headers} {
     Routes routes{router_, call.context};
-    for (const auto add :
-         {add_collection_routes, add_record_routes, add_adapter_routes, add_reconciliation_routes,
-          add_service_routes, add_backup_routes, add_upgrade_routes, add_region_routes})
+    for (const auto add : {add_collection_routes, add_record_routes, add_service_routes,
+                           add_backup_routes, add_upgrade_routes, add_region_routes})
       add(routes);
+    call.context->application().add_routes(routes);
   }
 
   Result<json::Value> get(const std::string& target) const {

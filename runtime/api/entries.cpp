@@ -158,7 +158,9 @@ std::optional<Decimal> change_by_entry(const record::LedgerDeclaration& ledger,
   return adds ? std::optional{entry->quantity} : std::nullopt;
 }
 
-Result<Response> entries_response(const record::StateReader& view, const EntryList& list) {
+Result<Response> entries_response(const Context& context, const record::StateReader& view,
+                                  const EntryList& list) {
+  TRY(collection_in(context, view, list.collection));
   TRY_ASSIGN(const record::LedgerDeclaration ledger, ledger_in(view, list.collection));
   TRY(check_entry_filter(ledger, list));
   Page page{"entries", list.limit};
@@ -189,9 +191,10 @@ Result<Response> entries_response(const record::StateReader& view, const EntryLi
   return response;
 }
 
-Result<Response> entry_page(const record::StateReader& view, const Request& request) {
+Result<Response> entry_page(const Context& context, const record::StateReader& view,
+                            const Request& request) {
   TRY_ASSIGN(const EntryList list, entry_list_of(request));
-  return entries_response(view, list);
+  return entries_response(context, view, list);
 }
 
 void list_entries(const CallPtr& call) {
@@ -199,7 +202,7 @@ void list_entries(const CallPtr& call) {
   if (!format) return call->refuse(format.error());
   if (*format == "csv")
     return answer_whole_list(call, {"entries", {"id", "revision", "time"}, entry_page});
-  read_asked(call, entry_list_of(call->request), entries_response);
+  read_asked(call, entry_list_of(call->request), with_context(*call, entries_response));
 }
 
 }  // namespace

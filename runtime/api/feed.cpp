@@ -229,7 +229,8 @@ std::string Feed::snapshot_json(const record::StateReader& view) const {
   std::set<std::string> names;  // The set sorts the names and removes duplicates.
   if (request_.collections) {
     for (const std::string& name : *request_.collections)
-      if (collection_in(view, name)) names.insert(name);
+      if (view.find_collection(name) || record::system_declaration(name) != nullptr)
+        names.insert(name);
   } else {
     view.scan_collections([&](std::string_view name, const record::Collection&) {
       if (wants(std::string{name})) names.emplace(name);

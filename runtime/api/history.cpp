@@ -57,8 +57,9 @@ void append_version(std::string& out, const record::Record& record, std::uint64_
   out += '}';
 }
 
-Result<Response> history_response(const record::StateReader& view, const HistoryRequest& history) {
-  TRY(collection_in(view, history.collection));
+Result<Response> history_response(const Context& context, const record::StateReader& view,
+                                  const HistoryRequest& history) {
+  TRY(collection_in(context, view, history.collection));
   Page page{"versions", history.limit};
   record::Revision last = 0;
   const record::TimeState times = record::read_time_state(view);
@@ -80,7 +81,7 @@ Result<Response> history_response(const record::StateReader& view, const History
 }
 
 void read_history(const CallPtr& call) {
-  read_asked(call, history_request_of(call->request), history_response);
+  read_asked(call, history_request_of(call->request), with_context(*call, history_response));
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/placement/rows.hpp"
 #include "runtime/cluster/service_levels.hpp"
-#include "runtime/integration/hub/collections.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 
 namespace mainstay::api {
@@ -16,40 +16,9 @@ namespace {
 
 using json::Value;
 
-// A GrantRule names the built-in collections to which a route's handler requires access. GET
-// /v1/identity uses the rules to predict whether a request would be allowed. A route uses the first
-// rule whose `route` is a prefix of its path pattern, with or without the method in front. A test
-// compares the rules with the handlers.
-struct GrantRule {
-  std::string_view route;
-  std::vector<const char*> collections;
-};
-
-const std::vector<GrantRule>& grant_rules() {
-  namespace hub = integration::hub;
+std::span<const GrantRule> runtime_grant_rules() {
   namespace backups = cluster::backups;
   static const std::vector<GrantRule> rules{
-      {"/v1/adapters/{adapter}/letters/{letter}/preview", {hub::letters, hub::effects}},
-      {"/v1/adapters/{adapter}/letter", {hub::letters}},
-      {"/v1/adapters/{adapter}/notices", {hub::adapters, hub::letters}},
-      {"/v1/adapters/{adapter}/operations", {hub::effects}},
-      {"/v1/adapters/{adapter}/reconciliations", {hub::reconciliations}},
-      {"/v1/adapters/{adapter}/discrepancies", {hub::discrepancies}},
-      {"/v1/adapters/{adapter}/pause", {hub::adapters}},
-      {"/v1/adapters/{adapter}/resume", {hub::adapters}},
-      {"/v1/adapters/{adapter}/forget", {hub::adapters}},
-      {"/v1/adapters/{adapter}/move", {hub::adapters}},
-      {"/v1/adapters/{adapter}/test", {hub::adapters}},
-      {"/v1/adapters/{adapter}/remap", {hub::commands, hub::states}},
-      {"POST /v1/adapters", {hub::commands}},
-      {"/v1/adapters", {hub::adapters}},
-      {"/v1/stock", {"stock_moves"}},
-      {"/v1/orders", {"orders"}},
-      {"/v1/items", {"items"}},
-      {"/v1/flows", {hub::adapters}},
-      {"/v1/letter-groups", {hub::letters}},
-      {"/v1/trace/{key}/summary", {hub::inbox, hub::effects, hub::letters, hub::adapters}},
-      {"/v1/trace", {hub::inbox, hub::effects, hub::letters}},
       {"/v1/services/{service}/letters", {cluster::dead_letters::collection}},
       {"/v1/services", {placement::services.placed}},
       {"POST /v1/backups", {backups::requests}},
@@ -68,17 +37,20 @@ std::string route_name(const Access& access) {
 
 // Returns the collections that the route needs access to. `asked` is the value of ?collection=, or
 // "". If the route has a collection's name in its path, `asked` is taken as that name.
-std::vector<std::string> collections_needed(const Access& access, const std::string& asked) {
+std::vector<std::string> collections_needed(const Application& application, const Access& access,
+                                            const std::string& asked) {
   if (access.collection && !asked.empty()) return {asked};
-  for (const GrantRule& rule : grant_rules())
-    if (access.pattern.starts_with(rule.route) || route_name(access).starts_with(rule.route))
-      return {rule.collections.begin(), rule.collections.end()};
+  for (const auto rules : {runtime_grant_rules(), application.grant_rules()})
+    for (const GrantRule& rule : rules)
+      if (access.pattern.starts_with(rule.route) || route_name(access).starts_with(rule.route))
+        return {rule.collections.begin(), rule.collections.end()};
   return {};
 }
 
 // Predicts whether the principal may use the route, and gives the reason if not. It runs the checks
 // of a real request. The principal is a copy, because enter() modifies it.
-Value permission_value(Principal principal, const Access& access, const std::string& asked) {
+Value permission_value(const Application& application, Principal principal, const Access& access,
+                       const std::string& asked) {
   Value value = Value::object({{"role", Value::string(std::string{to_string(access.role)})},
                                {"allowed", Value::boolean(true)}});
   // A token's permission to call actor methods applies regardless of its role and collections.
@@ -98,7 +70,7 @@ Value permission_value(Principal principal, const Access& access, const std::str
     value.set("collection", Value::string("*"));
     return value;
   }
-  for (const std::string& collection : collections_needed(access, asked))
+  for (const std::string& collection : collections_needed(application, access, asked))
     if (const auto allowed = principal.need_collection(collection); !allowed) {
       deny("collection", allowed.error());
       value.set("collection", Value::string(collection));
@@ -120,8 +92,10 @@ void show_identity(const CallPtr& call) {
   const std::string asked = given == nullptr ? "" : well_formed(*given);
   const Principal& principal = call->principal;
   json::Object permissions;
-  for (const Access& access : access_table())
-    permissions.emplace_back(route_name(access), permission_value(principal, access, asked));
+  const Application& application = call->context->application();
+  for (const Access& access : access_table(application))
+    permissions.emplace_back(route_name(access),
+                             permission_value(application, principal, access, asked));
   const ClusterView cluster = call->backend().cluster();
   http::Response response = http::json_response(
       200,

@@ -16,7 +16,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/integration/text/damage.hpp"
+#include "runtime/base/local_date.hpp"
 #include "runtime/record/index_key.hpp"
 
 namespace mainstay::api {
@@ -82,7 +82,7 @@ bool compares_as_time(const TimeParts& stored, const TimeParts& bound) {
 // text without digits is certainly no date.
 bool has_local_date(const SeekIndex& seek) {
   const auto is_local = [](std::string_view key) {
-    return !key.empty() && text::is_local_date(key.substr(1));
+    return !key.empty() && is_local_date(key.substr(1));
   };
   // This starts at the first string that is not empty.
   std::string key = seek({text_key_tag, '\x01'});
@@ -225,7 +225,7 @@ std::string IndexBound::mismatch_in_range(const SeekIndex& seek, bool is_upper) 
   // not even sort with each other.
   if (time_ || time_in_key(key_ + "-01")
           ? has_local_date(seek)
-          : value_.is(json::Type::string) && text::is_local_date(value_.text()))
+          : value_.is(json::Type::string) && is_local_date(value_.text()))
     return "the range would compare dates with text that is not in the form 2026-11-30. Write all "
            "values and bounds in that form";
   return {};

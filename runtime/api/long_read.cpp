@@ -9,8 +9,6 @@
 #include <fmt/ranges.h>
 
 #include "runtime/api/reading.hpp"
-#include "runtime/base/json_raw.hpp"
-#include "runtime/integration/api/flows.hpp"
 
 namespace mainstay::api {
 
@@ -21,72 +19,39 @@ namespace {
 constexpr int long_reads_max = 4;
 std::atomic<int> long_reads{0};
 
-// A query that reads every page of a list route, one page per slice. It counts the items, and
-// collects them as rows if the client wants CSV.
-class WholeList final : public answers::Question {
+// Counts the items of a list, one page per slice.
+class ListCount final : public LongRead {
  public:
-  WholeList(answers::Asker who, http::Request request, PagedList list)
-      : Question{std::move(who)}, request_{std::move(request)}, list_{std::move(list)} {
-    std::erase_if(request_.query, [](const auto& one) { return one.first == "format"; });
-    request_.query.emplace_back("limit", std::to_string(limits::list_records_max));
-    set_columns(list_.columns);
-    then([this] { return take_page(); });
-  }
+  ListCount(const Call& call, const PagedList& list) : pages_{call, list}, field_{list.field} {}
 
-  std::string body() const override {
-    return asker().wants_csv
-               ? Question::body()
-               : fmt::format(R"({{"count":{},"{}":[],"next":null}})", total_, list_.field);
+  Result<bool> advance(const record::StateReader& view) override {
+    return pages_.read_next(view, [this](json::Raw) { ++total_; });
+  }
+  http::Response response() const override {
+    return http::json_response(
+        200, fmt::format(R"({{"count":{},"{}":[],"next":null}})", total_, field_));
   }
 
  private:
-  // Reads one page, and returns true if it was the last page.
-  bool take_page() {
-    const auto response = list_.page(view(), request_);
-    if (!response) {
-      give_up(response.error());
-      return true;
-    }
-    // Spending the slice's whole budget ends the slice after this page.
-    spend(answers::slice_cost);
-    const answers::Raw page{response->body.view()};
-    page[list_.field].items([this](answers::Raw item) {
-      ++total_;
-      if (!asker().wants_csv) return;
-      // Each field is parsed separately. A record may already be nested as deeply as the parser
-      // allows, so the enclosing item could exceed that limit.
-      json::Value row = json::Value::object();
-      item.fields([&row](std::string_view name, answers::Raw value) {
-        row.set(std::string{name},
-                json::parse(value.source()).value_or(answers::string_value(value.source())));
-      });
-      add_row(row);
-    });
-    // The page's cursor becomes the parameter `after` of the next request. The last page has no
-    // cursor.
-    if (request_.query.back().first != "after") request_.query.emplace_back("after", "");
-    request_.query.back().second = page["next"].text();
-    return request_.query.back().second.empty();
-  }
-
-  http::Request request_;
-  const PagedList list_;
+  PageReader pages_;
+  const std::string field_;
   std::size_t total_ = 0;
 };
 
-// Runs one query slice by slice, and posts each further slice to the HTTP thread's queue.
-class LongRead : public std::enable_shared_from_this<LongRead> {
+// Runs one long read slice by slice, and posts each further slice to the HTTP thread's queue.
+class SliceRunner : public std::enable_shared_from_this<SliceRunner> {
  public:
-  LongRead(CallPtr call, Pose pose) : call_{std::move(call)}, pose_{std::move(pose)} {
+  SliceRunner(CallPtr call, BeginRead begin_read)
+      : call_{std::move(call)}, begin_read_{std::move(begin_read)} {
     // Unless the client has set a deadline, a long read gets the longest time that a request may
     // take.
     deadline_ = call_->request.headers.count(deadline_header) != 0
                     ? call_->deadline
                     : call_->context->clock.monotonic() + Millis{limits::request_ms_max};
   }
-  LongRead(const LongRead&) = delete;
-  LongRead& operator=(const LongRead&) = delete;
-  ~LongRead() { long_reads -= is_counted_ ? 1 : 0; }
+  SliceRunner(const SliceRunner&) = delete;
+  SliceRunner& operator=(const SliceRunner&) = delete;
+  ~SliceRunner() { long_reads -= is_counted_ ? 1 : 0; }
 
   void run() {
     const auto is_ready = slice();
@@ -96,22 +61,14 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
   }
 
  private:
-  // Runs one slice, and returns true if the result is ready. The first call creates the query.
+  // Runs one slice, and returns true if the result is ready. The first call creates the read.
   Result<bool> slice() {
     TRY_ASSIGN(const auto view, call_->backend().view());
     revision_ = view->counters().revision;
-    if (!question_) {
-      TRY_ASSIGN(const std::string format,
-                 choice_parameter(call_->request, "format", {"json", "csv"}));
-      TRY_ASSIGN(const std::string names,
-                 choice_parameter(call_->request, "names", {"true", "false"}));
-      const auto may_see = [this](std::string_view name) { return call_->principal.may_see(name); };
-      TRY_ASSIGN(question_,
-                 pose_(*call_, *view,
-                       {may_see, format == "csv", names == "true", call_->context->clock.wall(),
-                        adapter_definitions(*call_->context)}));
+    if (!read_) {
+      TRY_ASSIGN(read_, begin_read_(*call_, *view));
     }
-    TRY_ASSIGN(const bool is_ready, question_->advance(*view));
+    TRY_ASSIGN(const bool is_ready, read_->advance(*view));
     if (is_ready) return true;
     // A read counts towards `long_reads_max` only once it needs a second slice. The destructor
     // decrements the count again.
@@ -125,21 +82,17 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
   }
 
   http::Response response() const {
-    http::Response made = http::json_response(200, question_->body());
+    http::Response made = read_->response();
     // Large results are not compressed, because compression cannot be split into slices.
     made.compressible = made.body.size() <= page_bytes_max;
     made.headers.emplace_back(session_header, session_of(revision_));
-    if (question_->asker().wants_csv) {
-      made.content_type = "text/csv; charset=utf-8";
-      made.headers.emplace_back("Mainstay-Complete", question_->is_complete() ? "true" : "false");
-    }
     return made;
   }
 
   const CallPtr call_;
-  const Pose pose_;
+  const BeginRead begin_read_;
   MonotonicTime deadline_;
-  answers::QuestionPtr question_;
+  LongReadPtr read_;
   record::Revision revision_ = 0;
   bool is_counted_ = false;
 };
@@ -155,22 +108,43 @@ Result<std::string> choice_parameter(const http::Request& request, std::string_v
               fmt::format("the parameter '{}' must be one of: {}", name, fmt::join(choices, ", ")));
 }
 
-void answer_question(const CallPtr& call, Pose pose) {
+void answer_in_slices(const CallPtr& call, BeginRead begin_read) {
   const auto need = need_of(call->request);
   if (!need) return call->refuse(need.error());
   when_shown(call, *need,
-             [work = std::make_shared<LongRead>(call, std::move(pose))] { work->run(); });
+             [work = std::make_shared<SliceRunner>(call, std::move(begin_read))] { work->run(); });
+}
+
+PageReader::PageReader(const Call& call, PagedList list)
+    : context_{call.context}, request_{call.request}, list_{std::move(list)} {
+  std::erase_if(request_.query, [](const auto& one) { return one.first == "format"; });
+  request_.query.emplace_back("limit", std::to_string(limits::list_records_max));
+}
+
+Result<bool> PageReader::read_next(const record::StateReader& view,
+                                   const std::function<void(json::Raw item)>& visit) {
+  TRY_ASSIGN(const http::Response response, list_.page(*context_, view, request_));
+  const json::Raw page{response.body.view()};
+  page[list_.field].items(visit);
+  // The page's cursor becomes the parameter `after` of the next request. The last page has no
+  // cursor.
+  if (request_.query.back().first != "after") request_.query.emplace_back("after", "");
+  request_.query.back().second = page["next"].text();
+  return request_.query.back().second.empty();
 }
 
 void answer_whole_list(const CallPtr& call, PagedList list) {
   if (call->request.parameter("limit") != nullptr || call->request.parameter("after") != nullptr)
     return call->refuse({Errc::invalid_argument,
                          "a count or a CSV file covers the whole list. Omit 'limit' and 'after'"});
-  answer_question(call, [paged = std::move(list)](const Call& asked, const record::StateReader&,
-                                                  answers::Asker asker) {
-    return answers::QuestionPtr{
-        std::make_shared<WholeList>(std::move(asker), asked.request, paged)};
-  });
+  if (const std::string* format = call->request.parameter("format");
+      format != nullptr && *format == "csv")
+    return call->context->application().answer_csv(call, list);
+  answer_in_slices(call,
+                   [paged = std::move(list)](const Call& asked,
+                                             const record::StateReader&) -> Result<LongReadPtr> {
+                     return LongReadPtr{std::make_unique<ListCount>(asked, paged)};
+                   });
 }
 
 }  // namespace mainstay::api

@@ -11,9 +11,6 @@
 #include "runtime/cluster/placement/health.hpp"
 #include "runtime/cluster/placement/pause.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/rows.hpp"
-#include "runtime/integration/hub/status/flow_picture.hpp"
 
 namespace mainstay::api {
 
@@ -29,30 +26,6 @@ std::string_view command_group_of(const placement::Tables& tables) {
 
 cluster::CodedText node_warning(const char* code, std::uint64_t node, std::string_view what) {
   return {code, {{"node", json::Value::number(node)}}, fmt::format("node {} {}", node, what)};
-}
-
-// Warns if the adapter has outbound operations ("effects") that still wait to be sent. Counting
-// stops at a limit.
-void warn_about_queue(const record::StateReader& view, const std::string& adapter,
-                      PlannedChange& plan) {
-  constexpr std::uint64_t limit = integration::counted_operations_max;
-  std::uint64_t count = 0;
-  integration::scan_open(view, integration::hub::effects, adapter,
-                         [&count](std::string_view, const json::Value&, const record::Record&) {
-                           return ++count <= limit;
-                         });
-  if (count == 0) return;
-  if (count > limit) {
-    plan.warnings.push_back(
-        {"many_pending_operations",
-         {{"count", json::Value::number(limit)}},
-         fmt::format("more than {} outbound operations are waiting to be sent", limit)});
-    return;
-  }
-  plan.warnings.push_back({"pending_operations",
-                           {{"count", json::Value::number(count)}},
-                           fmt::format("{} outbound {} waiting to be sent", count,
-                                       count == 1 ? "operation is" : "operations are")});
 }
 
 void warn_about_resume(const placement::Placement& placed, PlannedChange& plan) {
@@ -158,11 +131,9 @@ PlannedChange plan_pause(const record::StateReader& view, const placement::Table
   if (!paused) warn_about_resume(placed, plan);
   if (paused && placed.paused)
     plan.warnings.push_back({"already_paused", {}, "it is already paused"});
-  if (holds_adapters(tables)) {
-    warn_about_queue(view, name, plan);
-  } else if (const auto hosts = placement::health_of(view, tables, {})[name].hosts;
-             paused && !hosts.empty() &&
-             hosts.begin()->second.candidate.kind == cluster::backups::kind) {
+  if (holds_adapters(tables)) return plan;
+  if (const auto hosts = placement::health_of(view, tables, {})[name].hosts;
+      paused && !hosts.empty() && hosts.begin()->second.candidate.kind == cluster::backups::kind) {
     plan.warnings.push_back(
         {"stops_backups", {}, "this service backs up no new writes while it is paused"});
   }

@@ -1,7 +1,6 @@
 // The response to a dry run (?dry_run=true), which describes the effects of an action without
 // performing it. A cluster::CodedText is a message with a stable code, its parameters and an
-// English text. A parameter `tables` selects whether `name` is an adapter or a service. Internal to
-// runtime/api.
+// English text. A parameter `tables` selects whether `name` is an adapter or a service.
 #pragma once
 
 #include <initializer_list>

@@ -4,7 +4,6 @@
 
 #include "runtime/api/foreign_session.hpp"
 #include "runtime/api/render.hpp"
-#include "runtime/integration/canonical/collections.hpp"
 
 namespace mainstay::api {
 
@@ -43,24 +42,17 @@ void read(const CallPtr& call, ReadNeed need, Reading reading) {
   when_shown(call, need, [call, reading = std::move(reading)] { read_view(*call, reading); });
 }
 
-Result<std::optional<record::Collection>> collection_in(const record::StateReader& view,
+Result<std::optional<record::Collection>> collection_in(const Context& context,
+                                                        const record::StateReader& view,
                                                         const std::string& name) {
-  // "Canonical" collections are the integration hub's standard collections, such as the orders.
   auto row = view.find_collection(name);
   if (row || record::system_declaration(name) != nullptr) return row;
-  if (std::ranges::count(integration::canonical_collections(), name,
-                         &integration::DeclaredCollection::name) != 0)
-    return fail(Errc::not_found,
-                "there is no collection '" + name +
-                    "'. For the hub's canonical records, run `mainstay collection declare " + name +
-                    " --standard`. Otherwise, declare it with PUT /v1/collections/" + name);
-  return fail(Errc::not_found,
-              "there is no collection '" + name + "'. Declare it with PUT /v1/collections/" + name);
+  return fail(Errc::not_found, "there is no collection '" + name + "'. " +
+                                   context.application().how_to_declare(name));
 }
 
 Result<record::LedgerDeclaration> ledger_in(const record::StateReader& view,
                                             const std::string& name) {
-  TRY(collection_in(view, name));
   const auto record = view.find_record(record::system_collection::collections, name);
   record::LedgerDeclaration ledger;
   json::Value declared;

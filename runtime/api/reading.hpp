@@ -1,5 +1,5 @@
 // Helpers for routes that read from one view of the store, at the consistency level that the client
-// requests. Internal to runtime/api.
+// requests.
 #pragma once
 
 #include <functional>
@@ -39,12 +39,19 @@ void read_asked(const CallPtr& call, const Result<Asked>& asked, Respond respond
        });
 }
 
+// Binds the call's context as the first argument of `respond`, for read_asked().
+template <class Respond>
+auto with_context(const Call& call, Respond respond) {
+  return std::bind_front(respond, std::cref(*call.context));
+}
+
 // Returns the collection's metadata, or nullopt for a built-in system collection without any.
 // Errors: not_found, with a message on how to declare the collection.
-Result<std::optional<record::Collection>> collection_in(const record::StateReader& view,
+Result<std::optional<record::Collection>> collection_in(const Context& context,
+                                                        const record::StateReader& view,
                                                         const std::string& name);
-// Returns the dimensions and the scale from a ledger's declaration. Errors: not_found, or conflict
-// if the collection is not a ledger.
+// Returns the dimensions and the scale from a ledger's declaration. Errors: conflict, if there is
+// no such ledger.
 Result<record::LedgerDeclaration> ledger_in(const record::StateReader& view,
                                             const std::string& name);
 

@@ -8,16 +8,17 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/json_raw.hpp"
 
-namespace mainstay::answers {
+namespace mainstay::api {
 
 namespace {
 
-constexpr std::size_t conditions_max = 8;
+constexpr std::size_t filter_conditions_max = 8;
 
 // Compares a stored string with the condition. The string also matches a wanted boolean in any
 // letter case, and a wanted number with the same value if neither has an exponent.
-Filter::Match holds_text(const Filter::Condition& condition, const std::string& text) {
-  using enum Filter::Match;
+RecordFilter::Match match_of_text(const RecordFilter::Condition& condition,
+                                  const std::string& text) {
+  using enum RecordFilter::Match;
   if (text == condition.text ||
       (condition.value.is(json::Type::boolean) && lower(text) == condition.text))
     return yes;
@@ -31,22 +32,23 @@ Filter::Match holds_text(const Filter::Condition& condition, const std::string& 
 }
 
 // Returns the best match of the condition among the values that `pointer` selects below `at`.
-Filter::Match holds(const Filter::Condition& condition, Raw at, std::string_view pointer) {
-  using enum Filter::Match;
+RecordFilter::Match match_below(const RecordFilter::Condition& condition, json::Raw at,
+                                std::string_view pointer) {
+  using enum RecordFilter::Match;
   if (at.source().empty()) return no;
   if (pointer.empty()) {
-    if (at.is_string()) return holds_text(condition, at.text());
+    if (at.is_string()) return match_of_text(condition, at.text());
     if (at.is_array() || at.is_object()) return no;
     const auto value = json::parse(at.source());
     return value && *value == condition.value ? yes : no;
   }
   const std::string step = json::next_step(pointer);
-  if (!at.is_array()) return holds(condition, at[step], pointer);
-  Filter::Match found = no;
+  if (!at.is_array()) return match_below(condition, at[step], pointer);
+  RecordFilter::Match found = no;
   std::size_t index = 0;
-  at.items([&](Raw item) {
+  at.items([&](json::Raw item) {
     if (found != yes && (step == "*" || step == std::to_string(index++)))
-      found = std::max(found, holds(condition, item, pointer));
+      found = std::max(found, match_below(condition, item, pointer));
   });
   return found;
 }
@@ -76,11 +78,11 @@ bool rules_out(const json::Value& root, std::string_view pointer) {
 
 }  // namespace
 
-Result<void> Filter::add(std::string pointer, std::string value) {
+Result<void> RecordFilter::add(std::string pointer, std::string value) {
   if (pointer.empty() || !json::check_pointer(pointer))
     return fail(Errc::invalid_argument,
                 "the filter '" + pointer + "' must be a JSON pointer, as in where[/status]=open");
-  if (conditions_.size() == conditions_max)
+  if (conditions_.size() == filter_conditions_max)
     return fail(Errc::invalid_argument, "a list can have at most 8 filters");
   if (std::ranges::count(conditions_, pointer, &Condition::pointer) != 0)
     return fail(Errc::invalid_argument, "the filter '" + pointer + "' is given more than once");
@@ -90,7 +92,7 @@ Result<void> Filter::add(std::string pointer, std::string value) {
   return {};
 }
 
-Result<void> Filter::check(const json::Value& declaration) const {
+Result<void> RecordFilter::check(const json::Value& declaration) const {
   const json::Value* schema = declaration.find("schema");
   // A ledger's schema describes only the field `data` of its entries.
   const std::string root = declaration.find("ledger") == nullptr ? "" : "/data";
@@ -103,15 +105,16 @@ Result<void> Filter::check(const json::Value& declaration) const {
   return {};
 }
 
-bool Filter::matches(std::string_view stored) const {
+bool RecordFilter::matches(std::string_view stored) const {
   return match(stored) == Match::yes;
 }
 
-Filter::Match Filter::match(std::string_view stored) const {
+RecordFilter::Match RecordFilter::match(std::string_view stored) const {
   Match all = Match::yes;
   for (const Condition& condition : conditions_)
-    if (all != Match::no) all = std::min(all, holds(condition, Raw{stored}, condition.pointer));
+    if (all != Match::no)
+      all = std::min(all, match_below(condition, json::Raw{stored}, condition.pointer));
   return all;
 }
 
-}  // namespace mainstay::answers
+}  // namespace mainstay::api

@@ -9,9 +9,9 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 
-namespace mainstay::answers {
+namespace mainstay::api {
 
-class Filter {
+class RecordFilter {
  public:
   // Adds a condition. `pointer` is a JSON pointer, in which the step '*' matches any item of an
   // array. The value 10 matches both the number and the string, and "10" in quotes matches only the
@@ -38,4 +38,4 @@ class Filter {
   std::vector<Condition> conditions_;
 };
 
-}  // namespace mainstay::answers
+}  // namespace mainstay::api

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "runtime/api/body.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/api/undone_turns.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/by_time.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/record/time_state.hpp"
@@ -94,7 +94,7 @@ std::string actor_objection(const record::StateReader& view, const RecordRestore
 Result<PlannedChange> plan_record_restore(const Call& call, const record::StateReader& view,
                                           const RecordRestore& restore) {
   TRY_ASSIGN(const record::Record target,
-             live_record_at(call.backend(), view, restore.collection, restore.key, restore.moment));
+             live_record_at(*call.context, view, restore.collection, restore.key, restore.moment));
   auto current = view.find_record(restore.collection, restore.key);
   if (current && current->tombstone) current.reset();
   const bool is_same = current && have_equal_values(*current, target);
@@ -110,13 +110,7 @@ Result<PlannedChange> plan_record_restore(const Call& call, const record::StateR
                                              name, target.version)
                                : fmt::format("write the value of version {} to {} as a new version",
                                              target.version, name)}}};
-  const auto definitions = adapter_definitions(*call.context);
-  if (!is_same && call.principal.may_see(placement::adapters.placed))
-    for (const auto* exporter : integration::exporters_of(*definitions, restore.collection))
-      plan.warnings.push_back({"exported",
-                               {{"adapter", Value::string(exporter->name)}},
-                               "adapter " + exporter->name +
-                                   " exports this collection, so it may send the restored value"});
+  if (!is_same) call.context->application().warn_about_restore(call, restore.collection, plan);
   if (const std::string objection = actor_objection(view, restore, target);
       !is_same && !objection.empty())
     plan.warnings.push_back({"actor_effects", {}, objection});
@@ -136,8 +130,8 @@ void restore_record(const CallPtr& call) {
       call, "restore record", restore->collection + "/" + restore->key + restore->moment.text(),
       [call, asked = *restore](const record::StateReader& view,
                                const std::string&) -> Result<Write> {
-        TRY_ASSIGN(record::Record target, live_record_at(call->backend(), view, asked.collection,
-                                                         asked.key, asked.moment));
+        TRY_ASSIGN(record::Record target,
+                   live_record_at(*call->context, view, asked.collection, asked.key, asked.moment));
         if (const auto current = view.find_record(asked.collection, asked.key);
             !asked.is_state_only && current && !have_equal_values(*current, target))
           if (const std::string objection = actor_objection(view, asked, target);
@@ -175,12 +169,12 @@ Result<RecordMoment> record_moment_of(std::optional<record::Revision> revision,
   return RecordMoment{std::nullopt, sys::millis_of(*time)};
 }
 
-Result<record::Record> live_record_at(Backend& backend, const record::StateReader& view,
+Result<record::Record> live_record_at(const Context& context, const record::StateReader& view,
                                       const std::string& collection, const std::string& key,
                                       const RecordMoment& moment) {
   std::optional<record::Record> record;
   if (moment.millis) {
-    if (is_time_uncertain(view, backend.cluster(), *moment.millis))
+    if (is_time_uncertain(view, context.backend.cluster(), *moment.millis))
       return fail(Errc::conflict,
                   "the cluster's clocks were wrong" + moment.text() +
                       ", so timestamps do not show what was written before that time. Choose a "
@@ -192,7 +186,7 @@ Result<record::Record> live_record_at(Backend& backend, const record::StateReade
     record = view.find_record(collection, key);
   }
   if (record && !record->tombstone) return *std::move(record);
-  TRY(collection_in(view, collection));
+  TRY(collection_in(context, view, collection));
   return fail(Errc::not_found,
               "collection '" + collection + "' has no record '" + key + "'" + moment.text());
 }

@@ -28,7 +28,7 @@ Result<RecordMoment> record_moment_of(std::optional<record::Revision> revision,
 // - not_found, if there is no such collection, or the record did not exist then.
 // - compacted, if the version is no longer retained.
 // - conflict, if the cluster's clocks were wrong at that time.
-Result<record::Record> live_record_at(Backend& backend, const record::StateReader& view,
+Result<record::Record> live_record_at(const Context& context, const record::StateReader& view,
                                       const std::string& collection, const std::string& key,
                                       const RecordMoment& moment);
 

@@ -154,7 +154,7 @@ void answer_on_http_thread(const Call& call, const ReadRequest& read) {
     return;
   read_view(call, [&](const record::StateReader& view) -> Result<Response> {
     TRY_ASSIGN(const record::Record record,
-               live_record_at(call.backend(), view, read.collection, read.key, read.moment));
+               live_record_at(*call.context, view, read.collection, read.key, read.moment));
     return value_response(call, with_name(view, record), read);
   });
 }
@@ -184,7 +184,7 @@ struct RecordList {
   // Set if the list is read through an index. `prefix` and `after` are then unused.
   std::optional<IndexQuery> query;
   bool deleted = false;  // If true, deleted records are listed instead of live ones.
-  answers::Filter filter;
+  RecordFilter filter;
   bool only_count = false, as_csv = false, authors = false;
   ReadNeed need;
 };
@@ -243,8 +243,9 @@ void append_deletion(std::string& out, std::string_view key, const record::Recor
 // from a scan in key order. `row` is the collection's metadata, if there is any. Page collects the
 // JSON items. Its take_row() is called for each scanned record, and returns false once the page is
 // full. `next` is the cursor from which the client requests the following page.
-Result<Response> records_response(const record::StateReader& view, const RecordList& list) {
-  TRY_ASSIGN(const auto row, collection_in(view, list.collection));
+Result<Response> records_response(const Context& context, const record::StateReader& view,
+                                  const RecordList& list) {
+  TRY_ASSIGN(const auto row, collection_in(context, view, list.collection));
   if (!list.filter.empty()) {
     const auto declared =
         record::find_value(view, record::system_collection::collections, list.collection);
@@ -261,8 +262,8 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   // Adds a live record to the page if it passes the filter.
   const auto add = [&](std::string_view key, const record::Record& record) {
     const auto match = list.filter.match(record.value.view());
-    if (match == answers::Filter::Match::doubtful) doubtful = key;
-    const bool matches = match == answers::Filter::Match::yes;
+    if (match == RecordFilter::Match::doubtful) doubtful = key;
+    const bool matches = match == RecordFilter::Match::yes;
     if (matches && !list.only_count)
       return append_record(page.begin_item(), key, list.authors ? with_name(view, record) : record,
                            list.authors);
@@ -300,16 +301,17 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   return response;
 }
 
-Result<Response> record_page(const record::StateReader& view, const Request& request) {
+Result<Response> record_page(const Context& context, const record::StateReader& view,
+                             const Request& request) {
   TRY_ASSIGN(const RecordList list, record_list_of(request));
-  return records_response(view, list);
+  return records_response(context, view, list);
 }
 
 void list_records(const CallPtr& call) {
   const auto list = record_list_of(call->request);
   if (list && (list->only_count || list->as_csv))
     return answer_whole_list(call, {"records", {"key", "version", "revision"}, record_page});
-  read_asked(call, list, records_response);
+  read_asked(call, list, with_context(*call, records_response));
 }
 
 }  // namespace
@@ -333,7 +335,6 @@ void add_record_routes(Routes& routes) {
   routes.add(Method::patch, record_path, write_record);
   routes.add(Method::remove, record_path, write_record);
   add_record_restore_routes(routes);
-  add_answer_routes(routes);
 }
 
 }  // namespace mainstay::api

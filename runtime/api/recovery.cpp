@@ -5,12 +5,12 @@
 #include <cstdint>
 #include <map>
 
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/repository_name.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -95,7 +95,7 @@ http::Response recovery_response(const record::StateReader& view, const Context&
 }  // namespace
 
 void show_recovery(const CallPtr& call) {
-  const auto need = level_of_flow_read(*call, {backups::states, placement::services.placed});
+  const auto need = level_of_row_read(*call, {backups::states, placement::services.placed});
   if (!need) return call->refuse(need.error());
   // Only a linearizable read proves that the view has every write that was acknowledged before
   // `now`.

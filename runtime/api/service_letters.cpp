@@ -7,18 +7,18 @@
 // Each kind of actor runs as a service with the kind's name. Its "mail" collection holds its
 // messages, timers and dead letters, each as a mail::Row.
 //
-// need_flows() checks that the caller's token may access the given internal collections.
+// need_collections() checks that the caller's token may access the given internal collections.
 // change_rows() runs a change: it calls `plan` on current data, submits the resulting write and
 // audits it. In a dry run, it responds with the result of `describe` instead.
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail_changes.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -38,7 +38,7 @@ struct ServiceLettersRequest {
 };
 
 Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
-  const auto sees_changes = need_flows(call.principal, {dead_letters::collection});
+  const auto sees_changes = need_collections(call.principal, {dead_letters::collection});
   // The name in the URL (`captures.at(0)`) may be an actor kind. A kind, its service and the
   // collection with its actors' state all have that name. A token with access to that collection
   // may see the kind's failed messages, as in GET /v1/actors/KIND/KEY.
@@ -110,7 +110,7 @@ Result<http::Response> service_letters_page(const record::StateReader& view,
 Result<std::string> service_of_letter(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(check_no_members(call.request, wrong_at));
-  TRY(need_flows(call.principal, {dead_letters::collection}));
+  TRY(need_collections(call.principal, {dead_letters::collection}));
   return placed_name_of(call.request, placement::services);
 }
 

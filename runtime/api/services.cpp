@@ -10,12 +10,12 @@
 #include "runtime/api/services.hpp"
 
 #include "runtime/api/render.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/steering.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/cluster/placement/region_role.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/operations/doctor/survey.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -1,4 +1,4 @@
-// Helpers that report the status of services in the API. Internal to runtime/api.
+// Helpers that report the status of services in the API.
 #pragma once
 
 #include <cstdint>
@@ -34,5 +34,7 @@ cluster::backups::SavedState backup_status(const record::StateReader& view,
                                            std::uint64_t commits_max);
 
 void add_service_letter_routes(Routes& routes);
+// Handles GET /v1/recovery, which add_backup_routes() registers.
+void show_recovery(const CallPtr& call);
 
 }  // namespace mainstay::api

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/mail.hpp"
@@ -10,7 +11,6 @@
 #include "runtime/cluster/placement/quarantine.hpp"
 #include "runtime/cluster/placement/shards.hpp"
 #include "runtime/cluster/placement/shared_pause.hpp"
-#include "runtime/integration/api/flows.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -61,7 +61,7 @@ Result<std::string> name_without_body(const Call& call, const Tables& tables,
                                       std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(check_no_members(call.request, wrong_at));
-  TRY(need_flows(call.principal, {tables.placed}));
+  TRY(need_collections(call.principal, {tables.placed}));
   return placed_name_of(call.request, tables);
 }
 
@@ -76,7 +76,7 @@ struct MoveRequest {
 
 Result<MoveRequest> move_request_of(const Call& call, const Tables& tables, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
-  TRY(need_flows(call.principal, {tables.placed}));
+  TRY(need_collections(call.principal, {tables.placed}));
   MoveRequest move;
   TRY_ASSIGN(move.name, placed_name_of(call.request, tables));
   TRY_ASSIGN(const Value body, body_of(call.request));
@@ -142,11 +142,11 @@ Result<void> check_placed(const record::StateReader& view, const Tables& tables,
 
 Result<ListRequest> placed_list_of(const Call& call, const Tables& tables) {
   TRY(check_query(call.request, {"after", "limit", "level"}));
-  TRY(need_flows(call.principal, {tables.placed}));
+  TRY(need_collections(call.principal, {tables.placed}));
   return list_request_of(call.request);
 }
 
-void set_paused(const CallPtr& call, const Tables& tables, bool paused) {
+void set_paused(const CallPtr& call, const Tables& tables, bool paused, AddWarnings add_warnings) {
   std::string wrong_at;
   const auto name = name_without_body(*call, tables, wrong_at);
   if (!name) return call->refuse(name.error(), {}, wrong_at);
@@ -158,8 +158,10 @@ void set_paused(const CallPtr& call, const Tables& tables, bool paused) {
         return pause_write(view, tables, name, paused);
       },
       {},
-      [&tables, name = *name, paused](const record::StateReader& view) {
-        return plan_pause(view, tables, name, paused);
+      [&tables, name = *name, paused, add_warnings](const record::StateReader& view) {
+        PlannedChange plan = plan_pause(view, tables, name, paused);
+        if (add_warnings != nullptr) add_warnings(view, name, plan);
+        return plan;
       });
 }
 

@@ -1,6 +1,6 @@
 // Request handling that adapters and services share, because the cluster assigns both to nodes in
 // the same way (runtime/cluster/placement). It covers pausing, resuming, moving, forgetting and
-// listing. `tables` selects adapters or services. Internal to runtime/api.
+// listing. `tables` selects adapters or services.
 //
 // The "placement" of an adapter or service is the row that assigns it to a node. Its "epoch" is a
 // fencing token that grows with each assignment. A function with "placed" in its name works for
@@ -19,6 +19,7 @@
 
 namespace mainstay::api {
 
+struct PlannedChange;
 struct Write;
 
 // Returns the name of the adapter or service in the request's path. Errors: invalid_argument.
@@ -31,8 +32,12 @@ Result<void> check_placed(const record::StateReader& view, const placement::Tabl
 // Parses a request to list the adapters or services, and checks the caller's access.
 Result<ListRequest> placed_list_of(const Call& call, const placement::Tables& tables);
 
-// Handles a pause request, or a resume request if `paused` is false.
-void set_paused(const CallPtr& call, const placement::Tables& tables, bool paused);
+// Handles a pause request, or a resume request if `paused` is false. `add_warnings` may extend the
+// response to a dry run.
+using AddWarnings = void (*)(const record::StateReader& view, const std::string& name,
+                             PlannedChange& plan);
+void set_paused(const CallPtr& call, const placement::Tables& tables, bool paused,
+                AddWarnings add_warnings = nullptr);
 // Returns the write that unassigns a removed adapter or service from its node, so that the doctor
 // no longer reports it as missing. Its placement row is kept to preserve the epoch. Its data is
 // kept in case the definition is added again. Errors: conflict, not_found.

@@ -18,20 +18,18 @@
 //   upgrade::judge()      Compares a node's latency and memory use with the other nodes'.
 //   upgrade::health_of()  Summarizes the state, and names any decision for the operator.
 //
-// need_flows() and level_of_flow_read() check that the caller's token may access the collection
-// upgrade::rows. change_rows() calls its first function on current data, and submits and audits the
-// resulting write. Its second function describes the change for a dry run.
+// need_collections() and level_of_row_read() check that the caller's token may access the
+// collection upgrade::rows. change_rows() calls its first function on current data, and submits and
+// audits the resulting write. Its second function describes the change for a dry run.
 #include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "runtime/api/body.hpp"
+#include "runtime/api/row_changes.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
-#include "runtime/integration/api/flows.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/operations/upgrade/progress.hpp"
 #include "runtime/operations/upgrade/releases.hpp"
@@ -69,7 +67,7 @@ std::vector<upgrade::Host> hosts_in(const record::StateReader& view) {
 }
 
 void show_upgrade(const CallPtr& call) {
-  const auto need = level_of_flow_read(*call, {upgrade::rows});
+  const auto need = level_of_row_read(*call, {upgrade::rows});
   if (!need) return call->refuse(need.error());
   read(call, *need, [](const record::StateReader& view) -> Result<http::Response> {
     return http::json_response(200, json::to_text(upgrade_value(view)));
@@ -192,7 +190,7 @@ Result<http::Response> upgrade_progress_response(const Call& call, ReadLevel lev
 }
 
 void show_upgrade_progress(const CallPtr& call) {
-  const auto need = level_of_flow_read(*call, {upgrade::rows});
+  const auto need = level_of_row_read(*call, {upgrade::rows});
   if (!need) return call->refuse(need.error());
   read(call, *need, [call, level = need->level](const record::StateReader& view) {
     return upgrade_progress_response(*call, level, view);
@@ -202,7 +200,7 @@ void show_upgrade_progress(const CallPtr& call) {
 // Parses the request to start an upgrade.
 Result<upgrade::UpgradeRequest> upgrade_request_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
-  TRY(need_flows(call.principal, {upgrade::rows}));
+  TRY(need_collections(call.principal, {upgrade::rows}));
   upgrade::UpgradeRequest wanted;
   TRY_ASSIGN(const Value body, body_of(call.request));
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
@@ -248,27 +246,6 @@ std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_
   return command;
 }
 
-// Warns if adapter definitions use settings that `release` does not know.
-void warn_about_new_settings(const Context& context, const std::string& release,
-                             PlannedChange& planned) {
-  if (!upgrade::is_older(release, "0.10.0")) return;
-  const auto definitions = adapter_definitions(context);
-  std::string adapters;
-  for (const auto& definition : definitions->usable) {
-    const auto names = integration::settings_of_version_six(*definition);
-    if (!names.empty())
-      adapters += fmt::format("{}{} ({})", adapters.empty() ? "" : ", ", definition->name,
-                              fmt::join(names, ", "));
-  }
-  if (!adapters.empty())
-    planned.warnings.push_back(
-        {"rejects_definitions",
-         {{"release", Value::string(release)}, {"adapters", Value::string(adapters)}},
-         fmt::format("release {} rejects settings of these adapters: {}. Remove them first. If a "
-                     "mapping needs them, go back to the definitions and mappings for that release",
-                     release, adapters)});
-}
-
 // Adds the warnings that apply to both a downgrade and a rollback.
 void warn_about_return_to(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
@@ -282,7 +259,7 @@ void warn_about_return_to(const Call& call, const record::StateReader& view,
              "release {} receives no changes from the other region until that region has cluster "
              "version {}. Lower its version with POST /v1/cluster/version, or downgrade it too",
              release, known)});
-  warn_about_new_settings(*call.context, release, planned);
+  call.context->application().warn_about_release(release, planned);
 }
 
 // Describes the start of an upgrade or downgrade for a dry run.
@@ -348,7 +325,7 @@ void steer_upgrade(const CallPtr& call) {
   std::string wrong_at;
   const auto good = [&]() -> Result<void> {
     TRY(check_query(call->request, {"dry_run"}));
-    TRY(need_flows(call->principal, {upgrade::rows}));
+    TRY(need_collections(call->principal, {upgrade::rows}));
     return check_no_members(call->request, wrong_at);
   }();
   if (!good) return call->refuse(good.error(), {}, wrong_at);

@@ -1,5 +1,4 @@
-// Submits the commands of write requests, and responds with their outcomes. Internal to
-// runtime/api.
+// Submits the commands of write requests, and responds with their outcomes.
 #pragma once
 
 #include <functional>

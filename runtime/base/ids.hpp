@@ -58,6 +58,18 @@ std::string to_string(const WideId<Tag>& id) {
   return hex_of(id.words);
 }
 
+namespace config {
+
+// Identifies a server on the network.
+struct Endpoint {
+  std::string host;  // An IPv6 address is stored without brackets.
+  std::uint16_t port = 0;
+
+  bool operator==(const Endpoint&) const = default;
+};
+
+}  // namespace config
+
 }  // namespace mainstay
 
 template <class Tag>

@@ -9,7 +9,7 @@
 
 #include "runtime/base/json.hpp"
 
-namespace mainstay::answers {
+namespace mainstay::json {
 
 // A non-owning view of valid JSON text, or of a missing value. Each accessor treats a value of the
 // wrong type as missing.
@@ -29,7 +29,7 @@ class Raw {
     if (!is_string()) return {};
     if (source_.find('\\') == std::string_view::npos)
       return std::string{source_.substr(1, source_.rfind('"') - 1)};
-    return json::parse(source_).value_or(json::Value::string({})).text();
+    return parse(source_).value_or(Value::string({})).text();
   }
 
   // Calls `visit(name, value)` for each field.
@@ -100,4 +100,4 @@ class Raw {
   std::string_view source_;
 };
 
-}  // namespace mainstay::answers
+}  // namespace mainstay::json

@@ -96,6 +96,10 @@ std::optional<TimeParts> time_parts_of(std::string_view text) {
   return time;
 }
 
+bool is_iso_time(std::string_view text) {
+  return time_parts_of(text).has_value();
+}
+
 std::optional<WallTime> time_of(std::string_view text) {
   using std::chrono::year;
   const auto time = time_parts_of(text);

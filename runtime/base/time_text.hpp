@@ -14,6 +14,8 @@ std::string time_text(WallTime time);  // Returns a text such as "2026-01-02T03:
 // Reads any RFC 3339 time of the years 1678 to 2261, such as "2026-01-02T03:04:05Z" or
 // "2026-01-02T11:04:05.5+08:00". Digits after the milliseconds are ignored.
 std::optional<WallTime> time_of(std::string_view text);
+// Returns whether `text` is a valid ISO 8601 date, optionally followed by a time and a zone.
+bool is_iso_time(std::string_view text);
 
 // Formats a time in UTC. `format` is as for strftime(), such as "%FT%TZ". Names are in English.
 std::string utc_text(std::chrono::sys_seconds time, const char* format);

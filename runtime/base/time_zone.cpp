@@ -10,9 +10,8 @@
 #pragma GCC diagnostic pop
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/integration/mapping/date_pattern.hpp"
 
-namespace mainstay::integration {
+namespace mainstay {
 
 namespace {
 
@@ -45,7 +44,46 @@ bool is_zone_name(std::string_view name) {
          std::all_of(name.begin(), name.end(), good);
 }
 
+std::optional<int> take_two_digits(std::string_view& text) {
+  if (text.size() < 2 || !is_digit(text[0]) || !is_digit(text[1])) return std::nullopt;
+  const int value = (text[0] - '0') * 10 + (text[1] - '0');
+  text.remove_prefix(2);
+  return value;
+}
+
 }  // namespace
+
+std::optional<std::chrono::seconds> take_offset(std::string_view& text) {
+  if (text.empty()) return std::nullopt;
+  if (text.front() == 'Z' || text.front() == 'z') {
+    text.remove_prefix(1);
+    return std::chrono::seconds{0};
+  }
+  if (text.front() != '+' && text.front() != '-') return std::nullopt;
+  const bool west = text.front() == '-';
+  text.remove_prefix(1);
+  const auto hours = take_two_digits(text);
+  if (!hours) return std::nullopt;
+  int minutes = 0;
+  if (!text.empty() && (text.front() == ':' || is_digit(text.front()))) {
+    if (text.front() == ':') text.remove_prefix(1);
+    const auto given = take_two_digits(text);
+    if (!given) return std::nullopt;
+    minutes = *given;
+  }
+  if (*hours > 18 || minutes > 59) return std::nullopt;
+  const std::chrono::seconds offset{std::chrono::minutes{*hours * 60 + minutes}};
+  return west ? -offset : offset;
+}
+
+Result<std::chrono::seconds> offset_of(std::string_view text) {
+  std::string_view rest = text;
+  const auto offset = take_offset(rest);
+  if (!offset || !rest.empty())
+    return fail(Errc::invalid_argument,
+                "expected a UTC offset such as \"Z\", \"+02:00\" or \"-0530\"");
+  return *offset;
+}
 
 Result<ZonePtr> find_zone(std::string_view name) {
   if (const auto offset = offset_of(name))
@@ -62,4 +100,4 @@ Result<ZonePtr> find_zone(std::string_view name) {
           "package tzdata-legacy");
 }
 
-}  // namespace mainstay::integration
+}  // namespace mainstay

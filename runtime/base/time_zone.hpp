@@ -5,11 +5,12 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "runtime/base/result.hpp"
 
-namespace mainstay::integration {
+namespace mainstay {
 
 // A time zone. It is immutable and thread-safe.
 class Zone {
@@ -25,8 +26,13 @@ class Zone {
 };
 using ZonePtr = std::shared_ptr<const Zone>;
 
+// Parses a UTC offset such as "+02:00", "-0530" or "Z". Errors: invalid_argument.
+Result<std::chrono::seconds> offset_of(std::string_view text);
+// Like offset_of(), but consumes the offset from the front of a longer text.
+std::optional<std::chrono::seconds> take_offset(std::string_view& text);
+
 // Returns the zone for a name such as "Europe/Berlin", or for a fixed offset such as "+08:00" or
 // "Z". Errors: invalid_argument for any other text.
 Result<ZonePtr> find_zone(std::string_view name);
 
-}  // namespace mainstay::integration
+}  // namespace mainstay

@@ -9,9 +9,7 @@
 #include "runtime/cluster/placement/shards.hpp"
 #include "runtime/record/rows.hpp"
 
-namespace mainstay::integration {
-
-namespace mail = cluster::mail;
+namespace mainstay::cluster {
 
 namespace {
 
@@ -88,7 +86,7 @@ bool ActorMail::read_feed() {
     pointers.push_back(id.substr(id.find(' ', id.find(' ') + 1) + 1));
   }
   if (collections.empty()) return true;
-  const auto note = [&](const cluster::Change& change, const std::string& pointer) {
+  const auto note = [&](const Change& change, const std::string& pointer) {
     unrouted_.insert(pointer.empty() ? change.key
                                      : mail::followed_key(view_, kind_, change.collection, pointer,
                                                           change.value));
@@ -96,11 +94,11 @@ bool ActorMail::read_feed() {
       unrouted_.insert(
           mail::followed_key(view_, kind_, change.collection, pointer, *change.previous));
   };
-  cluster::FeedPosition done{number_at(row, "revision"), number_at(row, "changes")};
+  FeedPosition done{number_at(row, "revision"), number_at(row, "changes")};
   for (int page = 0; page < unrouted_pages_max && !has_moved; ++page) {
-    const auto found = cluster::changes_after(view_, done, collections);
+    const auto found = changes_after(view_, done, collections);
     if (!found || found->from_start) break;
-    for (const cluster::Change& change : found->changes)
+    for (const Change& change : found->changes)
       for (std::size_t at = 0; at < collections.size(); ++at)
         if (collections[at] == change.collection) note(change, pointers[at]);
     done = found->up_to;
@@ -171,4 +169,4 @@ ActorMail::Removal ActorMail::remove_all() {
   return removal;
 }
 
-}  // namespace mainstay::integration
+}  // namespace mainstay::cluster

@@ -12,7 +12,7 @@
 
 #include "runtime/record/state.hpp"
 
-namespace mainstay::integration {
+namespace mainstay::cluster {
 
 class ActorMail {
  public:
@@ -63,4 +63,4 @@ class ActorMail {
   std::map<std::string, std::vector<MailId>> queued_;
 };
 
-}  // namespace mainstay::integration
+}  // namespace mainstay::cluster

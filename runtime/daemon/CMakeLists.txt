@@ -3,7 +3,7 @@ include(GNUInstallDirs)
 # The adapters, for the daemon that runs them and for the tool that tries their files.
 mainstay_library(daemon_adapters
   SOURCES adapter_kinds.cpp adapters.cpp definition_files.cpp file_trial.cpp libraries.cpp settings_checks.cpp mapping_trial.cpp
-          sample_tester.cpp content_hash.cpp
+          sample_tester.cpp content_hash.cpp adapter_libraries.cpp
   DEPENDS mainstay_base mainstay_integration mainstay_sys
   PRIVATE_DEPENDS
     mainstay_actors_adapters_edi
@@ -12,18 +12,22 @@ mainstay_library(daemon_adapters
     mainstay_actors_adapters_mqtt
     mainstay_actors_adapters_odbc
     mainstay_actors_adapters_postgres
-    mainstay_actors_adapters_tryton
     mainstay_config
     mainstay_text
     ${CMAKE_DL_LIBS})
+target_compile_definitions(mainstay_daemon_adapters PRIVATE MAINSTAY_SHIPPED_ADAPTERS_DIR="${MAINSTAY_SHIPPED_ADAPTERS_DIR}")
+# A library has its own copy of Mainstay's code. These functions replace the copy's, so that it logs in the program's level and format.
+target_link_options(mainstay_daemon_adapters INTERFACE LINKER:--export-dynamic-symbol=_ZN8mainstay11log_enabledENS_8LogLevelE
+                    LINKER:--export-dynamic-symbol=_ZN8mainstay8log_lineENS_8LogLevelESt17basic_string_viewIcSt11char_traitsIcEES4_)
 
 mainstay_library(daemon
   SOURCES allocator.cpp check_files.cpp daemon.cpp load_report.cpp monitor.cpp process_meter.cpp request_meter.cpp
           server_meter.cpp services.cpp signals.cpp threads.cpp child_processes.cpp alerting.cpp programs.cpp
           formation_check.cpp
   DEPENDS mainstay_config mainstay_events mainstay_http mainstay_metrics mainstay_sys
-  PRIVATE_DEPENDS mainstay_actors_node mainstay_actors_service_host mainstay_actors_services mainstay_api
-                  mainstay_daemon_adapters mainstay_integration mainstay_tls mainstay_alerts mainstay_oidc mainstay_actor_engine)
+  PRIVATE_DEPENDS mainstay_actors_node mainstay_actors_service_host mainstay_actors_services mainstay_integration_operations
+                  mainstay_integration_api mainstay_daemon_adapters mainstay_integration mainstay_tls mainstay_alerts mainstay_oidc
+                  mainstay_actor_engine)
 if(MAINSTAY_SANITIZE)
   set_source_files_properties(threads.cpp PROPERTIES COMPILE_DEFINITIONS MAINSTAY_SANITIZED)
 endif()

@@ -1,9 +1,10 @@
 // An adapter definition is loaded in these steps (AdapterFiles::take()):
 //
 //   1. DefinitionFiles (`files_`) reads the file and its mappings, and watches them for changes.
-//   2. integration::parse_definition() converts them to an AdapterDefinition.
-//   3. Libraries (`loader_`) opens the definition's shared library, if it names one. The library
+//   2. Libraries (`loader_`) opens the definition's shared library, if it names one. The library
 //      adds its kinds to AdapterKinds, which creates an adapter from the name of its kind.
+//   3. integration::parse_definition() converts the files to an AdapterDefinition, which includes
+//      the capabilities that the kind states.
 //   4. try_out() creates the adapter once, to find errors in its settings.
 //
 // take_each() repeats this for every file. If a file is invalid, it records the error and keeps the
@@ -12,13 +13,11 @@
 
 #include <utility>
 
-#include <dlfcn.h>
-
 #include "runtime/base/config/toml.hpp"
-#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/daemon/adapter_kinds.hpp"
+#include "runtime/daemon/adapter_libraries.hpp"
 #include "runtime/daemon/content_hash.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/sys/file.hpp"
@@ -31,27 +30,6 @@ using integration::AdapterDefinition;
 using integration::AdapterKinds;
 
 constexpr std::size_t definition_bytes_max = 1 * limits::mib;
-
-// Checks that the opened library is an adapter library with the right interface version, and lets
-// it register its adapter kinds.
-Result<void> add_kinds_of(void* library, const std::string& path, AdapterKinds& kinds) {
-  const auto* version =
-      static_cast<const std::uint32_t*>(dlsym(library, "mainstay_adapter_interface"));
-  const auto add =
-      reinterpret_cast<integration::AddAdapters>(dlsym(library, "mainstay_add_adapters"));
-  if (version == nullptr || add == nullptr)
-    return fail(Errc::unsupported, "library '" + path +
-                                       "' is not an adapter library: its source code must register "
-                                       "the adapters with the macro MAINSTAY_ADAPTERS(…)");
-  if (*version != integration::adapter_interface_version)
-    return fail(Errc::wrong_version,
-                "library '" + path + "' was built for adapter interface version " +
-                    std::to_string(*version) + ", but this release requires version " +
-                    std::to_string(integration::adapter_interface_version) +
-                    ". Rebuild the library");
-  add(kinds);
-  return {};
-}
 
 Result<void> add_library(Libraries& loader, const std::string& path, AdapterKinds& kinds) {
   return loader.load(path, [&](void* library) { return add_kinds_of(library, path, kinds); });
@@ -70,44 +48,57 @@ struct DefinitionSource {
 };
 
 // Returns the definition and its mappings without secrets, for display through the API.
-json::Value shown_source(const DefinitionSource& source, const std::string& hash) {
+json::Value shown_source(const DefinitionSource& source, const AdapterDefinition& definition) {
   using json::Value;
   Value mappings = Value::object();
   for (const auto& [file, text] : source.mappings)
     mappings.set(file, Value::string(json::to_text(
                            integration::without_secrets(json::parse(text).value_or(Value{})))));
-  return Value::object({{"hash", Value::string(hash)},
-                        {"definition", integration::definition_without_secrets(source.table)},
+  return Value::object({{"hash", Value::string(definition.hash)},
+                        {"definition", integration::definition_without_secrets(
+                                           source.table, definition.capabilities)},
                         {"mappings", std::move(mappings)}});
 }
 
-// Parses the definition `file` and its mappings, which it reads through `read`. Also stores the
-// unparsed input in `source`.
-Result<AdapterDefinition> read_definition(const std::string& file, DefinitionSource& source,
-                                          const integration::ReadFile& read) {
+Result<DefinitionSource> read_source(const std::string& file, const integration::ReadFile& read) {
   TRY_ASSIGN(const std::string text, read(file));
+  DefinitionSource source;
   TRY_ASSIGN(source.table, config::read_table(file, text));
-  const sys::Path path{file}, directory = path.parent_path();
-  auto definition = integration::parse_definition(
-      path.stem().string(), source.table, [&](const std::string& name) {
-        // An absolute `name` overrides `directory`.
-        auto mapping = read((directory / name).string());
-        if (mapping) source.mappings[name] = *mapping;
-        return mapping;
-      });
-  if (!definition) return fail(definition.error().code, file + ": " + definition.error().message);
-  definition->directory = directory.string();
-  return definition;
+  return source;
 }
 
-std::string library_of(const AdapterDefinition& definition) {
-  return (sys::Path{definition.directory} / definition.library).string();
+// Returns the path of the definition's library, or "" if it names none.
+std::string library_of(const std::string& file, const DefinitionSource& source) {
+  const std::string name = text_of(source.table, "library");
+  return name.empty() ? name : (sys::Path{file}.parent_path() / name).string();
+}
+
+// Parses the definition and its mappings, which it reads through `read` and adds to `source`.
+// `loaded` is the outcome of loading the library. An error also mentions a failure to load it,
+// because the kind then seems to have no capabilities.
+Result<AdapterDefinition> parse_source(const sys::Path& file, DefinitionSource& source,
+                                       const integration::ReadFile& read, const AdapterKinds& kinds,
+                                       const Result<void>& loaded) {
+  const sys::Path directory = file.parent_path();
+  const auto read_mapping = [&](const std::string& name) {
+    // An absolute `name` overrides `directory`.
+    auto mapping = read((directory / name).string());
+    if (mapping) source.mappings[name] = *mapping;
+    return mapping;
+  };
+  auto definition =
+      integration::parse_definition(file.stem().string(), source.table, read_mapping, kinds);
+  if (definition)
+    definition->directory = directory.string();
+  else if (!loaded)
+    definition.error().message += ". In addition, " + loaded.error().message;
+  return definition;
 }
 
 }  // namespace
 
-Result<std::unique_ptr<integration::Adapter>> make_checked(const AdapterDefinition& definition,
-                                                           const AdapterKinds& kinds) {
+Result<std::unique_ptr<integration::ExtendedAdapter>> make_checked(
+    const AdapterDefinition& definition, const AdapterKinds& kinds) {
   integration::AdapterContext context;
   context.name = definition.name;
   context.settings = definition.settings;
@@ -133,21 +124,24 @@ Result<std::unique_ptr<integration::Adapter>> make_checked(const AdapterDefiniti
         Errc::invalid_argument,
         "an adapter of kind '" + definition.kind +
             "' does not support outbound operations. Remove the exports from the definition");
-  return made;
+  return integration::extended(std::move(*made));
 }
 
 Result<OneAdapter> read_adapter(const std::string& file) {
-  OneAdapter one;
-  DefinitionSource source;
-  TRY_ASSIGN(one.definition, read_definition(file, source, [](const std::string& name) {
-               return sys::read_text_file(name, definition_bytes_max);
-             }));
+  const integration::ReadFile read = [](const std::string& name) {
+    return sys::read_text_file(name, definition_bytes_max);
+  };
+  TRY_ASSIGN(DefinitionSource source, read_source(file, read));
   auto kinds = std::make_shared<AdapterKinds>();
   add_built_in_kinds(*kinds);
   Libraries loader;
-  if (!one.definition.library.empty()) TRY(add_library(loader, library_of(one.definition), *kinds));
-  one.kinds = std::move(kinds);
-  return one;
+  const std::string library = library_of(file, source);
+  const Result<void> loaded =
+      library.empty() ? Result<void>{} : add_library(loader, library, *kinds);
+  auto definition = parse_source(file, source, read, *kinds, loaded);
+  if (!definition) return fail(definition.error().code, file + ": " + definition.error().message);
+  if (!loaded) return Failure{loaded.error()};
+  return OneAdapter{std::move(*definition), std::move(kinds)};
 }
 
 AdapterFiles::AdapterFiles(std::string directory, const sys::Clock& clock,
@@ -196,30 +190,31 @@ Result<void> AdapterFiles::load_library(const std::string& file, integration::De
 }
 
 Result<void> AdapterFiles::take(const std::string& file, integration::Definitions& into) {
-  DefinitionSource source;
-  TRY_ASSIGN(
-      AdapterDefinition definition,
-      read_definition(file, source, [this](const std::string& name) { return files_.read(name); }));
-  // `definition.hash` covers the definition and its mappings. A second hash,
-  // `definition.content_hash`, also covers the library and the EDI guides, which are files that the
-  // settings of an EDI adapter name. `named_files` collects the text of the mappings and guides for
-  // that second hash.
-  std::map<std::string, std::string> named_files = source.mappings;
-  for (const json::Value& guide : json::items_at(definition.settings, "guides"))
-    if (definition.kind == "edi" && guide.is(json::Type::string))
-      named_files[guide.text()] =
-          files_.read((sys::Path{definition.directory} / guide.text()).string()).value_or("");
+  const integration::ReadFile read_file = [this](const std::string& name) {
+    return files_.read(name);
+  };
+  TRY_ASSIGN(DefinitionSource source, read_source(file, read_file));
   // load_contained() turns an exception into an error, and skips an adapter whose loading has
   // crashed this node before.
   const auto contained = [&](const std::function<Result<void>()>& load) -> Result<void> {
-    const auto good = sys::load_contained(crashes_, definition.name, load);
+    const auto good = sys::load_contained(crashes_, sys::Path{file}.stem().string(), load);
     if (!good) return fail(good.error().code, file + ": " + good.error().message);
     return {};
   };
-  if (!definition.library.empty())
-    TRY(contained([&] { return load_library(library_of(definition), into); }));
-  const std::string hash =
-      content_hash(source.table, named_files, loader_.version_of(library_of(definition)));
+  const std::string library = library_of(file, source);
+  AdapterDefinition definition;
+  const auto load_and_parse = [&]() -> Result<void> {
+    Result<void> loaded = library.empty() ? Result<void>{} : load_library(library, into);
+    TRY_ASSIGN(definition, parse_source(file, source, read_file, *into.kinds, loaded));
+    return loaded;
+  };
+  TRY(contained(load_and_parse));
+  // `definition.hash` covers the definition and its mappings. A second hash,
+  // `definition.content_hash`, also covers the library and the files that the settings name.
+  std::map<std::string, std::string> named_files = source.mappings;
+  for (const std::string& name : definition.capabilities.named_files)
+    named_files[name] = read_file((sys::Path{definition.directory} / name).string()).value_or("");
+  const std::string hash = content_hash(source.table, named_files, loader_.version_of(library));
   // An unchanged definition keeps its object, so that the running adapter is not restarted.
   const auto known = find_definition(*now_, definition.name);
   if (known && known->hash == definition.hash && known->content_hash == hash) {
@@ -235,7 +230,7 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
   }));
   definition.content_hash = hash;
   if (known) log_info("adapter", "{}: reloaded the changed definition", definition.name);
-  json::Value visible = shown_source(source, definition.hash);
+  json::Value visible = shown_source(source, definition);
   const std::lock_guard guard{mutex_};
   shown_[definition.name] = std::move(visible);
   into.usable.push_back(std::make_shared<const AdapterDefinition>(std::move(definition)));

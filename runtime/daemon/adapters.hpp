@@ -12,7 +12,7 @@
 #include "runtime/daemon/definition_files.hpp"
 #include "runtime/daemon/libraries.hpp"
 #include "runtime/daemon/settings_checks.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_notes.hpp"
@@ -30,7 +30,7 @@ struct OneAdapter {
 Result<OneAdapter> read_adapter(const std::string& file);
 // Creates the adapter, and checks that it supports the features that its definition uses. If
 // required settings are missing, it fails with MissingDeclarations::code, and lists all of them.
-Result<std::unique_ptr<integration::Adapter>> make_checked(
+Result<std::unique_ptr<integration::ExtendedAdapter>> make_checked(
     const integration::AdapterDefinition& definition, const integration::AdapterKinds& kinds);
 
 // Only one thread may use this class, except for the functions marked as thread-safe.

@@ -7,7 +7,6 @@
 
 #include "runtime/api/oidc/settings.hpp"
 #include "runtime/base/config/loopback.hpp"
-#include "runtime/base/json.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/services.hpp"
@@ -22,35 +21,30 @@ namespace mainstay::daemon {
 
 namespace {
 
-// Reports message types that a file adapter reads but has no mapping for. Only this check reports
-// them. A node still runs such an adapter, because its other types and its outbound operations
-// work.
+// Reports message types that an adapter reads from files but has no mapping for. Only this check
+// reports them. A node still runs such an adapter, because its other types and its outbound
+// operations work.
 void find_unmapped_types(const integration::AdapterDefinition& definition,
                          std::vector<std::string>& problems) {
-  const json::Value* in = definition.kind == "file" ? definition.settings.find("in") : nullptr;
-  if (in == nullptr) return;
-  for (const json::Value& table : in->items())
-    if (const std::string type = json::text_of(table, "type");
-        !definition.source || !definition.source->types.contains(type))
-      problems.push_back(definition.name +
-                         ".toml: a [[settings.in]] table reads messages of type '" + type +
+  const auto& tables = definition.capabilities.message_tables;
+  if (!tables || !definition.capabilities.exchanges_files) return;
+  for (const std::string& type : tables->types)
+    if (!definition.source || !definition.source->types.contains(type))
+      problems.push_back(definition.name + ".toml: a [[settings." + tables->name +
+                         "]] table reads messages of type '" + type +
                          "', but this type has no mapping. Add the type to the setting 'types' in "
                          "the [source] table");
 }
 
-void note_event_settings(const integration::AdapterDefinition& definition,
-                         std::vector<std::string>& notes) {
+void add_adapter_notes(const integration::AdapterDefinition& definition,
+                       std::vector<std::string>& notes) {
   for (const integration::EventSetting& setting : integration::event_settings(definition))
     if (!setting.is_declared)
       notes.push_back(
           definition.name + ".toml: if " + setting.event + ", the hub waits for " + setting.path +
           ". Release 0.9 rejects that setting, so add it only after an upgrade is finalized");
-  const json::Value& settings = definition.settings;
-  if (definition.kind == "mqtt" && settings.find("ca_file") == nullptr &&
-      (settings.find("username") != nullptr || settings.find("certificate_file") != nullptr))
-    notes.push_back(definition.name +
-                    ".toml: the broker's login requires TLS, which release 0.9 did not use. If the "
-                    "broker has no TLS, add ca_file = \"\" before an upgrade");
+  for (const std::string& note : definition.capabilities.notes)
+    notes.push_back(definition.name + ".toml: " + note);
 }
 
 bool access_is_denied(const std::string& path, int access) {
@@ -101,7 +95,7 @@ std::vector<std::string> check_files(const config::Config& config,
     for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
     for (const auto& definition : definitions->usable) {
       find_unmapped_types(*definition, problems);
-      if (notes != nullptr) note_event_settings(*definition, *notes);
+      if (notes != nullptr) add_adapter_notes(*definition, *notes);
     }
   }
   note(alerts::load_definition(config.services_directory));

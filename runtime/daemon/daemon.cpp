@@ -47,6 +47,7 @@
 #include "runtime/daemon/services.hpp"
 #include "runtime/daemon/signals.hpp"
 #include "runtime/daemon/threads.hpp"
+#include "runtime/integration/api/hub_application.hpp"
 #include "runtime/net/http/server.hpp"
 #include "runtime/operations/upgrade/installation.hpp"
 #include "runtime/replication/store/recompute.hpp"
@@ -208,19 +209,27 @@ Result<http::ServerOptions> server_options(const config::Config& config, api::Ba
 }
 
 api::ApiOptions api_options(const config::Config& config, const metrics::NodeMetrics& metrics,
-                            const Monitor& monitor, const AdapterFiles& adapters) {
+                            const Monitor& monitor) {
   api::ApiOptions options;
   options.history = metrics.history;
   options.events = monitor.events();
   options.started = monitor.started();
-  options.adapters = [&adapters] { return adapters.current(); };
-  options.show_definition = [&adapters](const std::string& name) { return adapters.shown(name); };
   options.deadline_default = config.api_deadline;
   options.metrics = config.metrics_enabled;
   options.metrics_open = config.metrics_open;
   options.auth_enabled = config.auth_enabled;
   options.bootstrap_token_hash = config.auth_bootstrap_token_hash;
   return options;
+}
+
+// Plugs the integration hub into the API. The arguments must outlive the result.
+std::shared_ptr<const api::Application> hub_routes(const AdapterFiles& adapters,
+                                                   SampleTester& samples) {
+  api::HubOptions options;
+  options.adapters = [&adapters] { return adapters.current(); };
+  options.show_definition = [&adapters](const std::string& name) { return adapters.shown(name); };
+  options.test_sample = std::bind_front(&SampleTester::start, &samples);
+  return api::hub_application(std::move(options));
 }
 
 // Handles a signal that arrives during the shutdown, and returns true if the process must exit at
@@ -347,12 +356,12 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
   // `notifier` sends alerts, and `samples` tests sample files against adapters. The API routes
   // refer to all four.
   Monitor monitor{node.backend(), metrics, node.clock()};
-  api::ApiOptions routes = api_options(config, metrics, monitor, adapters);
+  SampleTester samples;
+  api::ApiOptions routes = api_options(config, metrics, monitor);
+  routes.application = hub_routes(adapters, samples);
   oidc::Client sign_in{config.services_directory, node.clock()};
   alerts::Notifier notifier{
       notifier_parts(config, node.backend(), node.clock(), routes, metrics.registry, sign_in)};
-  SampleTester samples;
-  routes.test_sample = std::bind_front(&SampleTester::start, &samples);
   routes.call_actor = node.actor_caller();
   routes.test_alerts = [&notifier](const auto& done) { notifier.test(done); };
   http::Router router;

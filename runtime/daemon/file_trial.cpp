@@ -1,7 +1,7 @@
 // The test of an adapter that reads a folder has three steps (read_in_folder()):
 //
 //   1. The file is written to the subdirectory "in" of a TrialFolder.
-//   2. A copy of the adapter's settings is pointed at that folder (settings_in()).
+//   2. The kind points a copy of the settings at that folder (Capabilities::trial_settings).
 //   3. A real adapter is created from these settings, and reads the file.
 //
 // An adapter reads inbound messages with fetch() and decode(). It reads the external system's data
@@ -16,7 +16,7 @@
 #include <memory>
 #include <utility>
 
-#include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/text/decoder.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -27,7 +27,6 @@ namespace {
 using integration::Adapter;
 using integration::AdapterDefinition;
 using integration::RawMessage;
-using json::Type;
 using json::Value;
 
 constexpr std::size_t page_messages = 500;
@@ -61,47 +60,14 @@ class TrialFolder {
   std::string path_;
 };
 
-// Returns the settings with `folder` in place of the external system's folder.
-Value settings_in(const TrialFolder& folder, Value settings) {
-  for (const char* name : {"url", "key_file", "known_hosts", "in_directory", "archive_directory",
-                           "quarantine_directory"})
-    settings.erase(name);
-  // A [[settings.observe]] table describes the files for a reconciliation. Its directory may be an
-  // absolute path, which the test must never access.
-  if (Value* tables = settings.find("observe"); tables != nullptr && tables->is(Type::array))
-    for (Value& table : tables->items())
-      if (table.is(Type::object)) table.set("directory", Value::string("in"));
-  settings.set("directory", Value::string(folder.path()));
-  settings.set("arrival", Value::string("rename"));  // The file then counts as complete at once.
-  return settings;
-}
-
-// Returns the settings with every file pattern replaced by "*". `tables` names the list of tables
-// that hold the patterns, such as "in". If `types` is not empty, only the tables whose field
-// `member` is one of `types` are kept.
-Value with_any_name(Value settings, std::string_view tables, std::string_view member,
-                    const std::vector<std::string>& types) {
-  Value* list = settings.find(tables);
-  if (list == nullptr || !list->is(Type::array)) {
-    settings.set("pattern", Value::string("*"));
-    return settings;
-  }
-  std::erase_if(list->items(), [&](const Value& table) {
-    return !types.empty() &&
-           std::find(types.begin(), types.end(), text_of(table, member)) == types.end();
-  });
-  for (Value& table : list->items()) table.set("pattern", Value::string("*"));
-  return settings;
-}
-
-Result<std::unique_ptr<Adapter>> adapter_of(const OneAdapter& from, Value settings) {
+Result<std::unique_ptr<integration::ExtendedAdapter>> adapter_of(const OneAdapter& from,
+                                                                 Value settings) {
   const AdapterDefinition& definition = from.definition;
-  TRY_ASSIGN(auto adapter, from.kinds->make(definition.kind, {definition.name, std::move(settings),
-                                                              definition.effects.call_timeout,
-                                                              definition.directory}));
-  if (auto* reader = dynamic_cast<integration::ReadsMappings*>(adapter.get());
-      reader != nullptr && definition.source)
-    reader->take_mappings(definition.source->types);
+  TRY_ASSIGN(auto made, from.kinds->make(definition.kind,
+                                         {definition.name, std::move(settings),
+                                          definition.effects.call_timeout, definition.directory}));
+  auto adapter = integration::extended(std::move(made));
+  if (definition.source) adapter->take_mappings(definition.source->types);
   return adapter;
 }
 
@@ -133,16 +99,19 @@ Result<bool> observed_by(Adapter& adapter, const std::string& kind, const TakeMe
 }  // namespace
 
 bool reads_folder(const AdapterDefinition& definition) {
-  return definition.kind == "file" || definition.kind == "edi";
+  return definition.capabilities.trial_settings != nullptr;
 }
 
-Result<bool> read_in_folder(const OneAdapter& from, const Value& settings,
-                            const std::string& observed, const std::string& name,
-                            const std::string& content, const TakeMessage& take) {
+Result<bool> read_in_folder(const OneAdapter& from, integration::FileTrial trial,
+                            const std::string& name, const std::string& content,
+                            const TakeMessage& take) {
   TRY_ASSIGN(const TrialFolder folder, TrialFolder::make());
   TRY(folder.put(name, content));
-  TRY_ASSIGN(const auto adapter, adapter_of(from, settings_in(folder, settings)));
-  return observed.empty() ? messages_of(*adapter, take) : observed_by(*adapter, observed, take);
+  trial.directory = folder.path();
+  Value settings = from.definition.capabilities.trial_settings(from.definition.settings, trial);
+  TRY_ASSIGN(const auto adapter, adapter_of(from, std::move(settings)));
+  return trial.observed.empty() ? messages_of(*adapter, take)
+                                : observed_by(*adapter, trial.observed, take);
 }
 
 Result<TriedMessage> read_as_message(const OneAdapter& from, const std::string& type,
@@ -176,32 +145,31 @@ Result<std::vector<TriedMessage>> try_file(const OneAdapter& from, const std::st
     tried.push_back(message);
     return true;
   };
-  const Value& settings = definition.settings;
   // If a reconciliation uses the mapping and reads files, the file is data for that reconciliation.
   for (const auto& reconcile : definition.reconciles) {
     if (reconcile.mapping->name() != mapping) continue;
-    const Value any = with_any_name(settings, "observe", "kind", {reconcile.kind});
-    const Value* tables = any.find("observe");
-    if (tables == nullptr || !tables->is(Type::array) || tables->items().empty()) break;
-    TRY(read_in_folder(from, any, reconcile.kind, name, content, keep));
+    if (!definition.capabilities.observed_files.contains(reconcile.kind)) break;
+    const integration::FileTrial trial{.observed = reconcile.kind, .ignores_name = true};
+    TRY(read_in_folder(from, trial, name, content, keep));
     return tried;
   }
   // No reconciliation reads files with this mapping, so the file holds inbound messages. If only
-  // one [[settings.in]] table uses the mapping, the file may have any name. If several do, their
+  // one table of the settings uses the mapping, the file may have any name. If several do, their
   // configured file patterns choose the table.
-  const Value any = with_any_name(settings, "in", "type", types);
-  const Value* tables = any.find("in");
-  const bool by_name = tables != nullptr && tables->is(Type::array) && tables->items().size() > 1;
-  TRY(read_in_folder(from, by_name ? settings : any, "", name, content, keep));
-  if (tried.empty())
-    return fail(
-        Errc::invalid_argument,
-        "the adapter found no message in the file" +
-            std::string{
-                by_name ? ". The definition has several [[settings.in]] tables, so the file is "
-                          "read only if its name matches the file pattern in one of these tables"
-                        : ""});
-  return tried;
+  const auto tables = definition.capabilities.message_tables.value_or(integration::TypeTables{});
+  const auto uses_mapping = [&types](const std::string& type) {
+    return types.empty() || std::ranges::contains(types, type);
+  };
+  const bool by_name = std::ranges::count_if(tables.types, uses_mapping) > 1;
+  const integration::FileTrial trial{.ignores_name = !by_name, .types = types};
+  TRY(read_in_folder(from, trial, name, content, keep));
+  if (!tried.empty()) return tried;
+  std::string problem = "the adapter found no message in the file";
+  if (by_name)
+    problem += ". The definition has several [[settings." + tables.name +
+               "]] tables, so the file is read only if its name matches the file pattern in one "
+               "of these tables";
+  return fail(Errc::invalid_argument, std::move(problem));
 }
 
 }  // namespace mainstay::daemon

@@ -25,13 +25,11 @@ using TakeMessage = std::function<bool(const TriedMessage& message)>;
 bool reads_folder(const integration::AdapterDefinition& definition);
 
 // Puts the file into a temporary folder, and lets an adapter for which reads_folder() is true read
-// it. If `observed` is "", the file is read as inbound messages. Otherwise the file is read as the
-// external system's data for a reconciliation, and `observed` names the kind of that data. Returns
-// false if the adapter ignores the file because of its name. Fails with `io_error`, or with an
-// error of the adapter or its settings.
-Result<bool> read_in_folder(const OneAdapter& from, const json::Value& settings,
-                            const std::string& observed, const std::string& name,
-                            const std::string& content, const TakeMessage& take);
+// it as `trial` says. Returns false if the adapter ignores the file because of its name. Fails with
+// `io_error`, or with an error of the adapter or its settings.
+Result<bool> read_in_folder(const OneAdapter& from, integration::FileTrial trial,
+                            const std::string& name, const std::string& content,
+                            const TakeMessage& take);
 
 // For an adapter that does not read a folder, decodes the file as the body of one message. Fails if
 // the settings are invalid.
@@ -40,7 +38,7 @@ Result<TriedMessage> read_as_message(const OneAdapter& from, const std::string& 
 
 // Reads the file as input for the mapping named `mapping`. That mapping determines whether the file
 // holds a type of message or data for a reconciliation. The file's name matters only if several
-// [[settings.in]] tables could apply. Their file patterns then select the table.
+// tables of the settings could apply. Their file patterns then select the table.
 // Errors: invalid_argument (the file contains no message), io_error (no temporary folder), and the
 // errors of the adapter and its settings.
 Result<std::vector<TriedMessage>> try_file(const OneAdapter& adapter, const std::string& mapping,

@@ -4,6 +4,7 @@
 
 #include "runtime/base/metrics/families.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/operations/adapter_letters.hpp"
 
 namespace mainstay::daemon {
 
@@ -29,7 +30,8 @@ Monitor::Monitor(api::Backend& backend, metrics::NodeMetrics& metrics, const sys
       registry_{metrics.registry},
       clock_{clock},
       started_{clock.wall()},
-      sampler_{backend.cluster().self, metrics} {}
+      sampler_{backend.cluster().self, metrics},
+      row_watch_{integration::adapter_letters()} {}
 
 void Monitor::observe_node() {
   const cluster::ClusterView view = backend_.cluster();

@@ -99,8 +99,8 @@ class SampleRun {
   }
 
   Result<void> read_folder(const std::string& observed, const TakeMessage& take) {
-    TRY_ASSIGN(is_read_, read_in_folder(adapter_, adapter_.definition.settings, observed,
-                                        sample_.name, sample_.content, take));
+    TRY_ASSIGN(is_read_, read_in_folder(adapter_, {.observed = observed}, sample_.name,
+                                        sample_.content, take));
     return {};
   }
 

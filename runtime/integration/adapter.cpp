@@ -5,6 +5,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/integration/capabilities.hpp"
 
 namespace mainstay::integration {
 
@@ -29,6 +30,18 @@ Failure adapter_cannot(const char* what) {
 }
 
 }  // namespace
+
+// Released libraries have the layout of AdapterKinds compiled in, so a kind's description travels
+// inside its factory. The type is not private to this file, because the node must recognize the
+// objects that a library has created.
+struct DescribedFactory {
+  AdapterFactory make;
+  DescribeAdapter describe;
+
+  Result<std::unique_ptr<Adapter>> operator()(const AdapterContext& context) const {
+    return make(context);
+  }
+};
 
 std::string_view to_string(Verdict verdict) {
   return verdicts[static_cast<std::size_t>(verdict)];
@@ -119,6 +132,18 @@ Result<Page> Adapter::backfill(const Range&, const std::string&, std::size_t) {
 }
 Result<ObservedPage> Adapter::observe(const std::string&, const std::string&) {
   return adapter_cannot("read data for reconciliation");
+}
+
+void AdapterKinds::add(std::string kind, AdapterFactory factory, DescribeAdapter describe) {
+  add(std::move(kind), DescribedFactory{std::move(factory), std::move(describe)});
+}
+
+Capabilities AdapterKinds::capabilities_of(std::string_view kind,
+                                           const json::Value& settings) const {
+  const auto found = factories_.find(kind);
+  if (found == factories_.end()) return {};
+  const auto* described = found->second.target<DescribedFactory>();
+  return described != nullptr ? described->describe(settings) : Capabilities{};
 }
 
 Result<std::unique_ptr<Adapter>> AdapterKinds::make(std::string_view kind,

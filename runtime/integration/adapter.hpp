@@ -1,7 +1,7 @@
 // The interface for writing an adapter. An adapter reads from and writes to one external system,
 // such as an ERP, MES, WMS, folder or message broker. The integration hub handles the rest: read
 // positions, deduplication, ordering per key, retries, the circuit breaker, dead letters and
-// reconciliation. See docs/writing-an-adapter.md.
+// reconciliation. See docs/writing-an-adapter.md, and extended_adapter.hpp for optional abilities.
 //
 // The hub creates a separate Adapter object for each worker (the source, each delivery worker, and
 // reconciliation). The worker owns the object, and only its thread calls it. An adapter's functions
@@ -156,7 +156,7 @@ struct ObservedPage {
   std::string next;  // The cursor of the next page, or "" if this is the last page.
 };
 
-// The capabilities of an adapter. They must not change.
+// The basic properties of an adapter. They must not change.
 struct AdapterTraits {
   // The adapter fetches inbound messages.
   bool has_source = false;
@@ -248,6 +248,11 @@ struct AdapterContext {
 // expected value.
 using AdapterFactory = std::function<Result<std::unique_ptr<Adapter>>(const AdapterContext&)>;
 
+// Returns what an adapter with these [settings] can do (capabilities.hpp). It must have no side
+// effects, and must accept invalid settings, which the factory reports later.
+struct Capabilities;
+using DescribeAdapter = std::function<Capabilities(const json::Value& settings)>;
+
 // The registry of the adapter kinds that this process can create. It is filled at startup and is
 // constant afterwards.
 class AdapterKinds {
@@ -255,6 +260,9 @@ class AdapterKinds {
   void add(std::string kind, AdapterFactory factory) {
     factories_.insert_or_assign(std::move(kind), std::move(factory));
   }
+  void add(std::string kind, AdapterFactory factory, DescribeAdapter describe);
+  // Returns the defaults for a kind that is unknown, or was added without `describe`.
+  Capabilities capabilities_of(std::string_view kind, const json::Value& settings) const;
   // Errors: not_found, with a message that lists the available kinds, or the factory's error.
   Result<std::unique_ptr<Adapter>> make(std::string_view kind, const AdapterContext& context) const;
   std::vector<std::string> names() const;
@@ -264,8 +272,10 @@ class AdapterKinds {
 };
 
 // A shared library of adapters uses MAINSTAY_ADAPTERS to define the C function that registers its
-// kinds. The library must be compiled with the same `adapter_interface_version` as the node.
-inline constexpr std::uint32_t adapter_interface_version = 2;
+// kinds. A node loads the libraries that were compiled with these interface versions, and with
+// those between them.
+inline constexpr std::uint32_t adapter_interface_version = 3;
+inline constexpr std::uint32_t adapter_interface_version_min = 2;
 using AddAdapters = void (*)(AdapterKinds& kinds);
 
 }  // namespace mainstay::integration

@@ -1,10 +1,9 @@
-// The command `mainstay torture` runs a temporary cluster under load and injected faults, and
-// checks that Mainstay's guarantees hold.
-//
 // The test itself is torture::run_torture(), and its result is the "verdict". This file converts
-// the command line (TortureOptions) to that function's settings (torture::TortureOptions, usually
-// named `wanted`). A short test runs in this process. A long test is split over several clusters,
-// each of which runs in a child process.
+// the command line to that function's settings (torture::TortureOptions, usually named `wanted`).
+// A short test runs in this process. A long test is split over several clusters, each of which runs
+// in a child process.
+#include "runtime/lab/commands.hpp"
+
 #include <atomic>
 #include <cmath>
 #include <csignal>
@@ -13,27 +12,23 @@
 
 #include <fmt/format.h>
 
-#include "runtime/lab/torture/accounts.hpp"
-#include "runtime/lab/torture/open_image.hpp"
 #include "runtime/lab/torture/report.hpp"
+#include "runtime/lab/torture/torture.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/process.hpp"
-#include "runtime/tool/lab/torture.hpp"
 #include "runtime/tool/programs.hpp"
 
-namespace mainstay::tool {
+namespace mainstay::lab {
 
 namespace {
 
 namespace fs = std::filesystem;
+using tool::number;
+using tool::Run;
+using tool::text;
 
 constexpr int not_passed = 1;
 
-// The maximum time for which one test cluster runs. The nodes keep the outcome of each write for
-// two days, so their data grows throughout a run. One of the test cluster's disks is in memory, so
-// that growth uses up memory. A longer run is therefore split over several clusters that run one
-// after another.
-constexpr double one_cluster_minutes_max = 20;
 constexpr Millis cleans_up_within{90'000};
 constexpr std::uint64_t verdict_bytes_max = 64ULL << 20U;
 
@@ -41,26 +36,10 @@ std::atomic<bool> interrupted{false};
 static_assert(std::atomic<bool>::is_always_lock_free, "set by a signal handler");
 
 // The first Ctrl-C ends the run and lets it clean up. A second Ctrl-C ends the process at once.
-void on_interrupt(int number) {
+void on_interrupt(int signal_number) {
   interrupted = true;
-  std::signal(number, SIG_DFL);
+  std::signal(signal_number, SIG_DFL);
 }
-
-struct TortureOptions {
-  OwnCluster cluster;
-  double minutes = 10;
-  std::uint32_t nodes = 0;  // The value 0 selects the default for the cluster layout.
-  bool zones = false, regions = false;
-  std::uint64_t replay = 0;
-  std::string daemon, other_daemon, image;
-  std::vector<std::string> faults;
-  std::uint32_t image_node = 0;
-  // Counts a write that was never sent as acknowledged, to prove that the test can fail.
-  bool lost_write = false;
-  // Runs this process as the test's worker program instead of starting a test.
-  bool serves_accounts = false;
-  double one_cluster_minutes = one_cluster_minutes_max;
-};
 
 Millis minutes(double count) {
   return Millis{std::llround(count * 60'000)};
@@ -73,14 +52,6 @@ fs::path new_directory(std::uint64_t seed) {
   fs::path found = name;
   for (int number = 2; fs::exists(found); ++number) found = fmt::format("{}-{}", name, number);
   return found;
-}
-
-// Opens and verifies a copy of a node's data directory (an "image"), and prints the result. A run
-// does this in a child process.
-Result<int> open_one_image(const Run& run, const TortureOptions& options) {
-  TRY_ASSIGN(const torture::Opened opened, torture::open_image(options.image, options.image_node));
-  run.world.out << torture::to_line(opened) << "\n";
-  return 0;
 }
 
 // Splits a run into equal parts that last at most `longest`. Each part is a cluster with its own
@@ -101,27 +72,29 @@ std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& 
 
 // Runs one of the clusters into which a long test is split, and returns its verdict (the content of
 // torture.json). Running a test changes the state of the process, so the cluster runs in a child
-// process, which is another `mainstay torture`. The child's output goes to a .txt file next to the
+// process, which is another `mainstay-torture`. The child's output goes to a .txt file next to the
 // cluster's directory.
 Result<json::Value> run_apart(const torture::TortureOptions& one) {
   const fs::path output_file = one.directory.string() + ".txt";
-  torture::Command command;
-  command.words = {
-      one.tool.string(), "torture",
-      "--minutes",       fmt::format("{}", static_cast<double>(one.length.count()) / 60'000),
-      "--seed",          std::to_string(one.seed),
-      "--directory",     one.directory.string(),
-      "--in-time",       fmt::format("{}", one.percent_in_time_min),
-      "--daemon",        one.daemon.string()};
+  sys::Command command;
+  const double length = static_cast<double>(one.length.count()) / 60'000;
+  command.words = {one.program.string()};
+  const auto add = [&command](const char* option, const auto& value) {
+    command.words.emplace_back(option);
+    command.words.push_back(fmt::format("{}", value));
+  };
+  add("--minutes", length);
+  add("--seed", one.seed);
+  add("--directory", one.directory.string());
+  add("--in-time", one.percent_in_time_min);
+  add("--daemon", one.daemon.string());
   for (std::string& word : torture::layout_words(one)) command.words.push_back(std::move(word));
-  if (!one.other_daemon.empty())
-    command.words.insert(command.words.end(), {"--other-daemon", one.other_daemon.string()});
-  for (const torture::FaultKind kind : one.only)
-    command.words.insert(command.words.end(), {"--fault", torture::option_value_of(kind)});
+  if (!one.other_daemon.empty()) add("--other-daemon", one.other_daemon.string());
+  for (const torture::FaultKind kind : one.only) add("--fault", torture::option_value_of(kind));
   if (one.loopback) command.words.emplace_back("--loopback");
   if (one.plant_lost_write) command.words.emplace_back("--plant-lost-write");
   command.output = output_file.string();
-  TRY_ASSIGN(torture::Process process, torture::Process::start(command));
+  TRY_ASSIGN(sys::Process process, sys::Process::start(command));
   while (!interrupted && !process.wait(Millis{200})) {
   }
   if (interrupted) {
@@ -172,12 +145,12 @@ Result<int> torture_several(const Run& run, const torture::TortureOptions& wante
   }
   const bool all = passed == clusters.size();
   const std::string summary = torture::summary_text(verdicts);
-  print(run,
-        json::Value::object({{"passed", json::Value::boolean(all)},
-                             {"clusters", json::Value::array(std::move(verdicts))}}),
-        fmt::format("mainstay torture {}: {}\n{} of {} clusters passed; their reports: {}",
-                    run.version, all ? "PASS" : (interrupted ? "INTERRUPTED" : "FAIL"), passed,
-                    clusters.size(), wanted.directory.string()));
+  tool::print(run,
+              json::Value::object({{"passed", json::Value::boolean(all)},
+                                   {"clusters", json::Value::array(std::move(verdicts))}}),
+              fmt::format("mainstay torture {}: {}\n{} of {} clusters passed; their reports: {}",
+                          run.version, all ? "PASS" : (interrupted ? "INTERRUPTED" : "FAIL"),
+                          passed, clusters.size(), wanted.directory.string()));
   TRY(sys::write_file_durably(wanted.directory / "summary.md", summary));
   return all ? 0 : not_passed;
 }
@@ -192,7 +165,7 @@ Result<torture::FaultKind> fault_named(const std::string& name, torture::Layout 
                                                   name, fmt::join(names, ", ")));
 }
 
-void choose_layout(const TortureOptions& options, torture::TortureOptions& wanted) {
+void choose_layout(const tool::TortureArguments& options, torture::TortureOptions& wanted) {
   if (options.zones) {
     wanted.layout = torture::Layout::zones;
     wanted.nodes = 5;
@@ -203,15 +176,67 @@ void choose_layout(const TortureOptions& options, torture::TortureOptions& wante
   if (options.nodes != 0) wanted.nodes = options.nodes;
 }
 
-Result<int> torture(const Run& run, const TortureOptions& options) {
-  if (options.serves_accounts) return torture::serve_accounts();
-  if (!options.image.empty()) return open_one_image(run, options);
-  OwnCluster cluster = options.cluster;
+// Converts the shared options to those of a run, which uses the tool and the fault injection
+// library of this installation.
+Result<torture::TortureOptions> torture_of(const Run& run, const tool::OwnCluster& options) {
+  torture::TortureOptions wanted;
+  TRY_ASSIGN(wanted.program, tool::this_program());
+  const fs::path bin = wanted.program.parent_path();
+  wanted.tool = bin / "mainstay";
+  for (const char* lib : {"lib", MAINSTAY_LIBDIR})
+    if (const fs::path hook = bin.parent_path() / lib / "mainstay/mainstay_torture_hook.so";
+        fs::exists(hook))
+      wanted.hook = hook;
+  wanted.version = run.version;
+  wanted.seed = options.seed != 0 ? options.seed : 1 + run.world.random.next() % 1'000'000'000;
+  wanted.loopback = options.loopback;
+  wanted.percent_in_time_min = options.in_time;
+  wanted.directory = fs::absolute(options.directory.empty() ? new_directory(wanted.seed)
+                                                            : fs::path{options.directory});
+  return wanted;
+}
+
+// Prints the faults that would be injected into these clusters, without starting them.
+int print_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters) {
+  const std::uint64_t seed = clusters.front().seed;
+  json::Array faults;
+  std::string lines = fmt::format("seed {}", seed);
+  for (const torture::TortureOptions& one : clusters) {
+    if (one.seed != seed) lines += fmt::format("\nthen another cluster, seed {}", one.seed);
+    for (const torture::Fault& fault : torture::plan_of(one)) {
+      faults.push_back(text(torture::to_string(fault)));
+      lines.append("\n").append(torture::to_string(fault));
+    }
+  }
+  return tool::print(run,
+                     json::Value::object({{"seed", number(seed)},
+                                          {"faults", json::Value::array(std::move(faults))}}),
+                     lines);
+}
+
+// Runs the test on one cluster, and prints the verdict.
+Result<int> run_one_cluster(const Run& run, const torture::TortureOptions& wanted) {
+  TRY(begin_run(run, wanted));
+  const auto outcome = torture::run_torture(
+      wanted, interrupted, [&run](const std::string& line) { run.world.err << line << std::endl; });
+  if (!outcome) return fail(outcome.error().code, outcome.error().message);
+  if (run.json)
+    run.world.out << json::to_text(torture::verdict_document(*outcome)) << "\n";
+  else
+    run.world.out << torture::verdict_text(*outcome);
+  return outcome->passed() ? 0 : not_passed;
+}
+
+}  // namespace
+
+Result<int> run_test(const tool::Run& run, const tool::TortureArguments& options) {
+  tool::OwnCluster cluster = options.cluster;
   if (options.replay != 0) cluster.seed = options.replay;
   TRY_ASSIGN(torture::TortureOptions wanted, torture_of(run, cluster));
-  TRY_ASSIGN(wanted.daemon, find_daemon(run.world.environment, options.daemon));
+  TRY_ASSIGN(wanted.daemon, tool::find_daemon(run.world.environment, options.daemon));
   if (!options.other_daemon.empty()) {
-    TRY_ASSIGN(wanted.other_daemon, find_release(run.world.environment, options.other_daemon));
+    TRY_ASSIGN(wanted.other_daemon,
+               tool::find_release(run.world.environment, options.other_daemon));
   }
   choose_layout(options, wanted);
   for (const std::string& name : options.faults) {
@@ -226,126 +251,14 @@ Result<int> torture(const Run& run, const TortureOptions& options) {
   return torture_several(run, wanted, clusters);
 }
 
-}  // namespace
-
-void add_cluster_options(CLI::App* command, OwnCluster& options) {
-  command
-      ->add_option("--seed", options.seed,
-                   "Random seed that determines which faults are injected. Default: a random seed.")
-      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000'000'000}));
-  command->add_option("--directory", options.directory,
-                      "Write the report and logs to this directory. Default: `torture-SEED` in the "
-                      "current directory.");
-  command
-      ->add_option("--in-time", options.in_time,
-                   "Minimum percentage of requests that must get a response within one second for "
-                   "the test to pass.")
-      ->check(CLI::Range(0.0, 100.0))
-      ->capture_default_str();
-  command->add_flag("--loopback", options.loopback,
-                    "Run all nodes on the loopback interface. Use this option where network "
-                    "namespaces are not permitted.");
+Result<int> run_exercise(const tool::Run& run, const tool::ExerciseArguments& options) {
+  TRY_ASSIGN(torture::TortureOptions wanted, torture_of(run, options.cluster));
+  TRY_ASSIGN(wanted.other_daemon, tool::find_release(run.world.environment, options.from));
+  TRY_ASSIGN(wanted.daemon, tool::find_release(run.world.environment, options.to));
+  wanted.length = minutes(options.minutes);
+  wanted.exercise = true;
+  if (run.plan) return print_faults(run, {wanted});
+  return run_one_cluster(run, wanted);
 }
 
-Result<torture::TortureOptions> torture_of(const Run& run, const OwnCluster& options) {
-  torture::TortureOptions wanted;
-  TRY_ASSIGN(wanted.tool, this_program());
-  const fs::path bin = wanted.tool.parent_path();
-  for (const char* lib : {"lib", MAINSTAY_LIBDIR})
-    if (const fs::path hook = bin.parent_path() / lib / "mainstay/mainstay_torture_hook.so";
-        fs::exists(hook))
-      wanted.hook = hook;
-  wanted.version = run.version;
-  wanted.seed = options.seed != 0 ? options.seed : 1 + run.world.random.next() % 1'000'000'000;
-  wanted.loopback = options.loopback;
-  wanted.percent_in_time_min = options.in_time;
-  wanted.directory = fs::absolute(options.directory.empty() ? new_directory(wanted.seed)
-                                                            : fs::path{options.directory});
-  return wanted;
-}
-
-int print_faults(const Run& run, const std::vector<torture::TortureOptions>& clusters) {
-  const std::uint64_t seed = clusters.front().seed;
-  json::Array faults;
-  std::string lines = fmt::format("seed {}", seed);
-  for (const torture::TortureOptions& one : clusters) {
-    if (one.seed != seed) lines += fmt::format("\nthen another cluster, seed {}", one.seed);
-    for (const torture::Fault& fault : torture::plan_of(one)) {
-      faults.push_back(text(torture::to_string(fault)));
-      lines.append("\n").append(torture::to_string(fault));
-    }
-  }
-  return print(run,
-               json::Value::object(
-                   {{"seed", number(seed)}, {"faults", json::Value::array(std::move(faults))}}),
-               lines);
-}
-
-Result<int> run_one_cluster(const Run& run, const torture::TortureOptions& wanted) {
-  TRY(begin_run(run, wanted));
-  const auto outcome = torture::run_torture(
-      wanted, interrupted, [&run](const std::string& line) { run.world.err << line << std::endl; });
-  if (!outcome) return fail(outcome.error().code, outcome.error().message);
-  if (run.json)
-    run.world.out << json::to_text(torture::verdict_document(*outcome)) << "\n";
-  else
-    run.world.out << torture::verdict_text(*outcome);
-  return outcome->passed() ? 0 : not_passed;
-}
-
-void add_torture_command(CLI::App& app, Run& run) {
-  const auto options = std::make_shared<TortureOptions>();
-  CLI::App* command =
-      app.add_subcommand("torture",
-                         "Test a temporary cluster under load and injected faults. The command "
-                         "starts its own cluster on this machine and checks Mainstay's guarantees. "
-                         "The exit code is 0 only if all of them hold.");
-  command
-      ->add_option("--minutes", options->minutes,
-                   "Duration of the test in minutes. A test longer than 20 minutes is split over "
-                   "several temporary clusters, one after another.")
-      ->check(CLI::Range(0.1, 100'000.0))
-      ->capture_default_str();
-  command
-      ->add_option("--nodes", options->nodes,
-                   "Number of nodes in the temporary cluster. Default: 3, or 5 with --zones.")
-      ->check(CLI::IsMember({3U, 5U}));
-  command
-      ->add_option("--replay", options->replay,
-                   "Seed of an earlier run whose faults you want to repeat. Use the same --nodes "
-                   "and --minutes as in that run.")
-      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000'000'000}));
-  command->add_option(
-      "--other-daemon", options->other_daemon,
-      "Test a cluster that runs two releases. Give the second release as a `mainstayd` executable "
-      "or the name of an installed release. After a fault, a node may restart with the second "
-      "release. All nodes return to the current release at the end.");
-  command
-      ->add_flag("--zones", options->zones,
-                 "Spread the cluster over three zones with network delays between them. Kill whole "
-                 "zones and cut the links between them.")
-      ->excludes("--other-daemon");
-  command
-      ->add_flag("--regions", options->regions,
-                 "Test two regions of three nodes each, which are 80 ms apart. Cut their link, "
-                 "kill whole regions, and run hand-overs and take-overs.")
-      ->excludes("--other-daemon", "--zones", "--nodes");
-  command
-      ->add_option(
-          "--fault", options->faults,
-          "Inject only this kind of fault, for example `clock-jump` or `rollback`. You can "
-          "repeat this option.")
-      ->delimiter(',');
-  add_cluster_options(command, options->cluster);
-  add_plan(run, command);
-  // These options are hidden. They are used by tests and by the child processes of a run.
-  command->add_option("--daemon", options->daemon)->group("");
-  command->add_flag("--plant-lost-write", options->lost_write)->group("");
-  command->add_option("--one-cluster-minutes", options->one_cluster_minutes)->group("");
-  command->add_flag("--serve-accounts", options->serves_accounts)->group("");
-  command->add_option("--open-image", options->image)->group("");
-  command->add_option("--image-node", options->image_node)->group("");
-  on(run, command, [&run, options] { return torture(run, *options); });
-}
-
-}  // namespace mainstay::tool
+}  // namespace mainstay::lab

@@ -8,6 +8,10 @@
 
 namespace mainstay::record {
 
+// The prefix of the internal collections other than the system collections, whose names start with
+// an underscore. Services, actors and backups use it as well as the integration hub.
+inline constexpr std::string_view hub_prefix = "hub-";
+
 struct InternalCollection {
   enum class Owner : std::uint8_t { none, core, regions, upgrades, backups, services, hub, actors };
   // Where the rows are written if the cluster is one of a pair of regions.

@@ -1,7 +1,6 @@
 #include "runtime/sys/process.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -18,7 +17,7 @@
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/spawn.hpp"
 
-namespace mainstay::torture {
+namespace mainstay::sys {
 
 namespace {
 
@@ -64,12 +63,12 @@ bool all_stopped(int id) {
 Result<Process> Process::start(const Command& command) {
   const int output =
       ::open(command.output.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (output < 0) return Failure{sys::system_error("open", command.output, errno)};
-  const Result<int> id = sys::spawn({.words = command.words,
-                                     .environment = variables_of(command),
-                                     .output = output,
-                                     .network_namespace = command.network_namespace,
-                                     .is_tied_to_thread = true});
+  if (output < 0) return Failure{system_error("open", command.output, errno)};
+  const Result<int> id = spawn({.words = command.words,
+                                .environment = variables_of(command),
+                                .output = output,
+                                .network_namespace = command.network_namespace,
+                                .is_tied_to_thread = true});
   ::close(output);
   if (!id) return Failure{id.error()};
   return Process{*id};
@@ -90,13 +89,13 @@ Process::~Process() {
 
 std::optional<int> Process::ended() {
   int status = 0;
-  if (!ended_ && ::waitpid(id_, &status, WNOHANG) == id_) ended_ = sys::exit_code_in(status);
+  if (!ended_ && ::waitpid(id_, &status, WNOHANG) == id_) ended_ = exit_code_in(status);
   return ended_;
 }
 
 std::optional<int> Process::wait(Millis wait) {
-  const auto until = sys::system_clock().monotonic() + wait;
-  while (!ended() && sys::system_clock().monotonic() < until)
+  const auto until = system_clock().monotonic() + wait;
+  while (!ended() && system_clock().monotonic() < until)
     ::poll(nullptr, 0, static_cast<int>(process_poll_interval.count()));
   return ended_;
 }
@@ -108,9 +107,9 @@ void Process::signal(int number) const {
 bool Process::freeze() {
   signal(SIGSTOP);
   // The signal reaches some threads a moment later.
-  const auto until = sys::system_clock().monotonic() + Millis{1000};
+  const auto until = system_clock().monotonic() + Millis{1000};
   while (!all_stopped(id_)) {
-    if (sys::system_clock().monotonic() > until) return false;
+    if (system_clock().monotonic() > until) return false;
     ::poll(nullptr, 0, 1);
   }
   return true;
@@ -121,4 +120,4 @@ void Process::kill() {
   wait(Millis{10'000});
 }
 
-}  // namespace mainstay::torture
+}  // namespace mainstay::sys

@@ -1,5 +1,6 @@
 // A child process that cannot be left behind. It is killed when its Process object is destroyed, or
-// when its parent dies for any reason.
+// when its parent dies for any reason. It writes to a file, and inherits no MAINSTAY_* variable.
+// For a user's program that exchanges lines with this process, see child_process.hpp.
 #pragma once
 
 #include <map>
@@ -10,7 +11,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 
-namespace mainstay::torture {
+namespace mainstay::sys {
 
 struct Command {
   std::vector<std::string> words;  // The program's path, followed by its arguments.
@@ -46,4 +47,4 @@ class Process {
   std::optional<int> ended_;
 };
 
-}  // namespace mainstay::torture
+}  // namespace mainstay::sys

@@ -14,9 +14,17 @@ foreach(name host.sh edits.sh data.sh playbook.yaml ../examples/haproxy-regions.
 endforeach()
 configure_file(${CMAKE_SOURCE_DIR}/config/cmake/deploy_files.cpp.in deploy_files.cpp @ONLY)
 
+# What the tool shares with mainstay-torture (runtime/lab). It must not use the library of the commands.
+mainstay_library(tool_common
+  SOURCES commands.cpp configuration.cpp context.cpp doctor/processes.cpp document.cpp local_node.cpp print.cpp programs.cpp
+          lab/temporary_cluster.cpp lab/torture_arguments.cpp world.cpp
+  DEPENDS mainstay_base mainstay_client mainstay_cluster mainstay_config mainstay_http mainstay_sys
+  PRIVATE_DEPENDS mainstay_doctor mainstay_tls mainstay_upgrade CLI11::CLI11 fmt::fmt)
+target_compile_definitions(mainstay_tool_common PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
+
 mainstay_library(tool
-  SOURCES backup/backup.cpp backup/backup_log.cpp backup/backup_sets.cpp commands.cpp debug/redact.cpp document.cpp
-          lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp
+  SOURCES backup/backup.cpp backup/backup_log.cpp backup/backup_sets.cpp debug/redact.cpp
+          lab/bench.cpp records/answers.cpp records/export.cpp records/import.cpp
           records/import_cells.cpp records/import_position.cpp records/import_review.cpp records/import_schema.cpp
           records/import_open.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
           flow/flow_factors.cpp records/import_findings.cpp records/import_numbers.cpp
@@ -28,14 +36,14 @@ mainstay_library(tool
               cli/help_commands.cpp cli/spelling.cpp cli/usage_error.cpp cluster/alerts.cpp cluster/cluster.cpp cluster/cluster_time.cpp
               cluster/events.cpp cluster/cluster_status.cpp cluster/member_plan.cpp cluster/metrics.cpp cluster/restart.cpp
               cluster/retention.cpp cluster/service.cpp cluster/sla.cpp cluster/safe_stop.cpp cluster/status.cpp cluster/status_tree.cpp
-              cluster/tokens.cpp cluster/upgrade.cpp configuration.cpp context.cpp debug/debug_command.cpp deploy/certs.cpp
+              cluster/tokens.cpp cluster/upgrade.cpp debug/debug_command.cpp deploy/certs.cpp
               deploy/deploy.cpp deploy/deploy_folder.cpp deploy/deploy_host.cpp deploy/deploy_sites.cpp doctor/collect_host.cpp
               doctor/collect_nodes.cpp doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp
-              doctor/processes.cpp drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp
+              drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp
               drill/drill_site.cpp drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp
               flow/flow_remap.cpp
-              flow/flow_repair.cpp flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp ../lab/commands.cpp lab/upgrade_exercise.cpp
-              local_node.cpp planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp
+              flow/flow_repair.cpp flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp
+              planned_action.cpp records/authors.cpp records/collections.cpp
               records/ledgers.cpp records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
@@ -48,19 +56,17 @@ mainstay_library(tool
               actor/actor_deploy.cpp actor/actor_run.cpp actor/kind_installation.cpp actor/kind_source.cpp actor/local_cluster.cpp
               actor/program_probe.cpp actor/turn_relay.cpp backup/backup_context.cpp cluster/status_summary.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
-          mainstay_doctor mainstay_upgrade
-  PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture
-                  mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers
+          mainstay_doctor mainstay_upgrade mainstay_tool_common
+  PRIVATE_DEPENDS mainstay_actors_services mainstay_integration_api mainstay_backup mainstay_daemon_adapters mainstay_placement
+                  mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers mainstay_integration_operations
                   mainstay_actor_engine mainstay_actors_service_host CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
-target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}"
-                           MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}" MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
+target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}")
 target_compile_definitions(mainstay_tool PRIVATE MAINSTAY_QUICK=$<BOOL:${MAINSTAY_QUICK}>)
 
 add_executable(mainstay main.cpp)
-target_compile_definitions(mainstay PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstay PRIVATE mainstay_options mainstay_tool)
-mainstay_use_pch(mainstay tool ${MAINSTAY_PRODUCT_LEVEL})
-mainstay_link_first(mainstay base sys record wire store http client text workbook backup integration linearizability torture tool)
+mainstay_use_pch(mainstay runtime ${MAINSTAY_PRODUCT_LEVEL})
+mainstay_link_first(mainstay base sys record wire store http client text workbook backup integration tool_common tool)
 set_target_properties(mainstay PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
                                           INSTALL_RPATH "$ORIGIN/../${MAINSTAY_RUNTIME_DIR}" BUILD_WITH_INSTALL_RPATH ON)
 install(TARGETS mainstay RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -66,6 +66,25 @@ Result<json::Value> Run::get(const std::string& target) {
   return object_of(reply);
 }
 
+int run_and_report(const Run& run, const std::function<Result<int>()>& work) {
+  try {
+    // A failed write throws, so that the command stops sending requests and printing at once.
+    run.world.out.exceptions(std::ios::badbit);
+    const Result<int> done = work();
+    if (!done) print_problem(run, done.error());
+    run.world.out.flush();
+    return done ? *done : exit_code_of(done.error().code);
+  } catch (const std::ios_base::failure&) {
+    const int why = errno;
+    run.world.out.exceptions(std::ios::goodbit);
+    // A closed pipe, as in `mainstay list … | head`, gives the exit code without a message.
+    if (why != EPIPE)
+      print_problem(run, {Errc::io_error,
+                          "cannot write the output: " + std::generic_category().message(why)});
+    return exit_code_of(Errc::io_error);
+  }
+}
+
 void on(Run& run, CLI::App* command, std::function<Result<int>()> action) {
   command->callback([&run, action = std::move(action)] { run.action = action; });
 }

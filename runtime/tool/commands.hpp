@@ -1,5 +1,5 @@
 // Declares the subcommands of the `mainstay` tool and the helpers that they share. Each add_…()
-// function registers the options and actions of one topic. This header is internal to the tool.
+// function registers the options and actions of one topic. `mainstay-torture` uses them too.
 #pragma once
 
 #include <functional>
@@ -54,6 +54,10 @@ struct Run {
   // Sends a GET request and returns the JSON object in the response.
   Result<json::Value> get(const std::string& target);
 };
+
+// Runs a program's whole work, prints its error if it fails, and returns the exit code. A failure
+// to write the output is an error even if the work succeeded.
+int run_and_report(const Run& run, const std::function<Result<int>()>& work);
 
 // Makes `action` the action of this run if the command line selects `command`.
 void on(Run& run, CLI::App* command, std::function<Result<int>()> action);
@@ -144,7 +148,6 @@ void add_kit_command(CLI::App& backup, Run& run);              // backup kit
 void add_restore_commands(CLI::App& app, Run& run);
 void add_drill_commands(CLI::App& app, Run& run);
 void add_bench_command(CLI::App& app, Run& run);
-void add_torture_command(CLI::App& app, Run& run);
 void add_doctor_command(CLI::App& app, Run& run);
 void add_debug_commands(CLI::App& app, Run& run);
 void add_flow_commands(CLI::App& app, Run& run);  // This adds commands of the integration hub.

@@ -1,10 +1,7 @@
 #include "runtime/tool/tool.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <ostream>
-#include <system_error>
-#include <thread>
 
 #include "runtime/record/author.hpp"
 #include "runtime/tool/actor/actor_commands.hpp"
@@ -16,17 +13,13 @@
 #include "runtime/tool/deploy/deploy.hpp"
 #include "runtime/tool/flow/adapter_check.hpp"
 #include "runtime/tool/lab/demo.hpp"
+#include "runtime/tool/lab/torture.hpp"
 #include "runtime/tool/records/answers.hpp"
 #include "runtime/tool/records/purge.hpp"
 
 namespace mainstay::tool {
 
 namespace {
-
-int report(const Run& run, const Error& error) {
-  print_problem(run, error);
-  return exit_code_of(error.code);
-}
 
 void add_context_options(CLI::App& app, Run& run) {
   app.add_option("--endpoint", run.flags.endpoints,
@@ -94,7 +87,7 @@ void define_tool(CLI::App& app, Run& run) {
   add_commands(app, run);
 }
 
-int run_parsed(CLI::App& app, Run& run, const std::vector<std::string>& arguments) {
+Result<int> run_parsed(CLI::App& app, Run& run, const std::vector<std::string>& arguments) {
   // CLI11 expects the arguments in reverse order.
   std::vector<std::string> reversed{arguments.rbegin(), arguments.rend()};
   try {
@@ -103,41 +96,18 @@ int run_parsed(CLI::App& app, Run& run, const std::vector<std::string>& argument
     // The parser may have stopped before it reached --json.
     run.json = std::find(arguments.begin(), arguments.end(), "--json") != arguments.end();
     if (error.get_exit_code() == 0) return app.exit(error, run.world.out, run.world.err);
-    return report(run, {Errc::invalid_argument, usage_error(app, arguments, error.what())});
+    return fail(Errc::invalid_argument, usage_error(app, arguments, error.what()));
   }
-  auto done = run.action();
-  return done ? *done : report(run, done.error());
-}
-
-// Reports a failure to write the output, which is an error even if the command succeeded. A closed
-// pipe, as in `mainstay list … | head`, gives the exit code without a message.
-int report_unwritten(const Run& run, int why) {
-  if (why == EPIPE) return exit_code_of(Errc::io_error);
-  return report(
-      run, {Errc::io_error, "cannot write the output: " + std::generic_category().message(why)});
+  return run.action();
 }
 
 }  // namespace
-
-void wait_for(Millis time) {
-  std::this_thread::sleep_for(time);
-}
 
 int run(const std::vector<std::string>& arguments, const World& world, const std::string& version) {
   CLI::App app;
   Run run{world, version};
   define_tool(app, run);
-  try {
-    // A failed write throws, so that the command stops sending requests and printing at once.
-    world.out.exceptions(std::ios::badbit);
-    const int code = run_parsed(app, run, arguments);
-    world.out.flush();
-    return code;
-  } catch (const std::ios_base::failure&) {
-    const int why = errno;
-    world.out.exceptions(std::ios::goodbit);
-    return report_unwritten(run, why);
-  }
+  return run_and_report(run, [&] { return run_parsed(app, run, arguments); });
 }
 
 Result<std::string> parse_command(const std::vector<std::string>& arguments, const World& world) {

@@ -34,9 +34,9 @@ static_assert(frame_bytes_max == 8 * mib && frame_messages_max == 1024);
 static_assert(frame_text_bytes_max == 4096 && snapshot_id_bytes_max == 128);
 }  // namespace frozen_limits
 
-// The layout of adapter interface version 2, with libstdc++ on 64-bit platforms.
+// The layout of adapter interface versions 2 and 3, with libstdc++ on 64-bit platforms.
 using namespace integration;
-static_assert(adapter_interface_version == 2);
+static_assert(adapter_interface_version_min == 2 && adapter_interface_version == 3);
 static_assert(sizeof(RawMessage) == 192 && sizeof(Page) == 64 && sizeof(Range) == 96);
 static_assert(sizeof(json::Value) == 88 && sizeof(Effect) == 192 && sizeof(EffectResult) == 128);
 static_assert(sizeof(Observed) == 120 && sizeof(ObservedPage) == 56);

@@ -19,7 +19,7 @@ mainstay_test(text_smoke_test
 
 # Requests, through the handlers of the API over the state machine in memory: body_fuzzer, head_fuzzer and body_smoke_test.
 add_library(mainstay_fuzz_feed_body STATIC EXCLUDE_FROM_ALL feed_body.cpp)
-target_link_libraries(mainstay_fuzz_feed_body PRIVATE mainstay_options Boost::json PUBLIC mainstay_api)
+target_link_libraries(mainstay_fuzz_feed_body PRIVATE mainstay_options Boost::json PUBLIC mainstay_integration_api)
 mainstay_use_pch(mainstay_fuzz_feed_body runtime)
 
 mainstay_test(body_smoke_test

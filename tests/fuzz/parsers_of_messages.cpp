@@ -217,18 +217,18 @@ std::string region_page_without_checksum() {
 }
 
 // The scanner of stored records must find the values that the JSON parser finds.
-void compare_scan(const answers::Raw& raw, const json::Value& value) {
+void compare_scan(const json::Raw& raw, const json::Value& value) {
   if (value.is(json::Type::string)) ASSERT(raw.text() == value.text());
   if (value.is(json::Type::object))
     for (const auto& member : value.members()) compare_scan(raw[member.first], member.second);
   std::size_t count = 0;
-  raw.items([&](const answers::Raw& item) { compare_scan(item, value.items().at(count++)); });
+  raw.items([&](const json::Raw& item) { compare_scan(item, value.items().at(count++)); });
   if (value.is(json::Type::array)) ASSERT(count == value.items().size());
 }
 
 bool feed_stored_json(const std::string& text) {
   const auto value = json::parse(text);
-  if (value) compare_scan(answers::Raw{text}, *value);
+  if (value) compare_scan(json::Raw{text}, *value);
   return value.has_value();
 }
 

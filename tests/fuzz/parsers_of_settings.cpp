@@ -15,6 +15,7 @@
 #include "actors/adapters/sql/column_fit.hpp"
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/position.hpp"
+#include "actors/adapters/tryton/tryton_adapter.hpp"
 #include "actors/backup/schedule.hpp"
 #include "actors/service_host/definition.hpp"
 #include "actors/services/services.hpp"
@@ -23,13 +24,14 @@
 #include "runtime/base/http_date.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/sla_report.hpp"
 #include "runtime/daemon/adapter_kinds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/status/secrets.hpp"
 #include "runtime/integration/mapping/dates.hpp"
-#include "runtime/integration/position_extension.hpp"
 #include "runtime/net/remote/sftp.hpp"
 #include "runtime/net/remote/ssh_keys.hpp"
 #include "runtime/net/tls/identity.hpp"
@@ -70,7 +72,8 @@ Samples definitions_below(const std::string& folder, const std::string& first_li
 
 // A contract must fit its mapping, so the definition gets the mappings of the first example folder
 // with which it is valid.
-std::optional<integration::AdapterDefinition> with_example_mappings(const json::Value& table) {
+std::optional<integration::AdapterDefinition> with_example_mappings(
+    const json::Value& table, const integration::AdapterKinds& kinds) {
   static const auto folders = [] {
     std::map<std::string, std::map<std::string, std::string>> all;
     for (const auto& file :
@@ -82,11 +85,13 @@ std::optional<integration::AdapterDefinition> with_example_mappings(const json::
   }();
   for (const auto& folder : folders) {
     auto definition = integration::parse_definition(
-        "a", table, [&folder](const std::string& name) -> Result<std::string> {
+        "a", table,
+        [&folder](const std::string& name) -> Result<std::string> {
           const auto found = folder.second.find(name);
           if (found == folder.second.end()) return fail(Errc::not_found, name);
           return found->second;
-        });
+        },
+        kinds);
     if (definition) return *std::move(definition);
   }
   return std::nullopt;
@@ -96,10 +101,14 @@ std::optional<integration::AdapterDefinition> with_example_mappings(const json::
 bool feed_adapter(const std::string& text) {
   const auto table = config::read_table("a.toml", text);
   if (!table) return false;
-  integration::definition_without_secrets(*table);
-  const auto definition = with_example_mappings(*table);
   integration::AdapterKinds kinds;
   daemon::add_built_in_kinds(kinds);
+  kinds.add("tryton", adapters::make_tryton_adapter, adapters::describe_tryton_adapter);
+  const json::Value* settings = table->find("settings");
+  integration::definition_without_secrets(
+      *table, kinds.capabilities_of(text_of(*table, "kind"),
+                                    settings != nullptr ? *settings : json::Value::object()));
+  const auto definition = with_example_mappings(*table, kinds);
   return definition && kinds.make(definition->kind, {"a", definition->settings,
                                                      definition->effects.call_timeout, scratch()});
 }
@@ -138,8 +147,8 @@ bool feed_credentials(const std::string& text) {
          !remote::host_keys_of(text, "host:2222").lines.empty();
 }
 
-const integration::ZonePtr& berlin() {
-  static const integration::ZonePtr zone = integration::find_zone("Europe/Berlin").value();
+const ZonePtr& berlin() {
+  static const ZonePtr zone = find_zone("Europe/Berlin").value();
   return zone;
 }
 
@@ -169,7 +178,7 @@ bool feed_time(const std::string& text) {
   const auto schedule = services::Schedule::parse(text, berlin());
   if (schedule) ASSERT(schedule->next(now) > now);
   const bool has_millis = adapters::millis_since_1970(sortable).has_value();
-  return time_of(text) || parse_http_date(text) || integration::offset_of(text) ||
+  return time_of(text) || parse_http_date(text) || offset_of(text) ||
          cluster::service_levels::month_of(text) || schedule || has_millis;
 }
 

@@ -30,8 +30,7 @@
 #include "actors/adapters/odbc/odbc_adapter.hpp"
 #include "actors/adapters/postgres/postgres_adapter.hpp"
 #include "actors/adapters/tryton/tryton_adapter.hpp"
-#include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace {
@@ -180,7 +179,7 @@ Value answer_to(Adapter& adapter, const Value& request) {
     integration::TruncatedMessages messages;
     if (const Value* names = request.find("names"))
       for (const Value& name : names->items()) messages.names.insert(name.text());
-    if (auto* keeper = dynamic_cast<integration::KeepsTruncated*>(&adapter))
+    if (auto* keeper = dynamic_cast<integration::ExtendedAdapter*>(&adapter))
       keeper->keep_truncated(messages);
     return Value::object();
   }

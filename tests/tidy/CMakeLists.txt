@@ -1,6 +1,6 @@
 mainstay_test(tidy_test
   OWN_PROGRAM
-  SOURCES documents.cpp includes.cpp rules_test.cpp source.cpp text.cpp tidy_test.cpp tree.cpp)
+  SOURCES documents.cpp includes.cpp kinds.cpp rules_test.cpp source.cpp text.cpp tidy_test.cpp tree.cpp)
 
 # The linters for Python and shell. .ci/lint says which files each of them reads.
 foreach(linter flake8 shellcheck mypy)

@@ -8,9 +8,10 @@ from messages import messages_in
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 CATALOG = TOP / "clients/console/src/pages/integration/causes"
-SOURCES = ["actors/adapters/*/*", "actors/adapter_host/guarded_adapter.*", "runtime/integration/text/*", "runtime/integration/workbook/*", "runtime/base/json*",
-           "runtime/base/decimal.*", "runtime/net/remote/sftp.*", "runtime/integration/adapter.*", "runtime/integration/hub/derived.*",
-           *(f"runtime/integration/{name}/*" for name in ("mapping", "canonical", "edi", "hub/inbound", "hub/outbound", "hub/letters")),
+SOURCES = ["actors/adapters/*/*", "actors/adapter_host/guarded_adapter.*", "runtime/base/json*", "runtime/base/decimal.*",
+           "runtime/base/time_zone.*", "runtime/net/remote/sftp.*", "runtime/integration/*adapter.*", "runtime/integration/hub/derived.*",
+           *(f"runtime/integration/{name}/*" for name in ("text", "workbook", "mapping", "canonical", "edi")),
+           *(f"runtime/integration/hub/{name}/*" for name in ("inbound", "outbound", "letters")),
            *(f"runtime/record/{name}.*" for name in ("documents", "ledger", "postings", "ranges", "schema/schema_check")),
            *(f"runtime/actor/{name}.*" for name in ("actor", "draft", "draft_queries", "json", "turn", "worker"))]
 SQL = re.compile(r"\W*(select|insert into|cast\(|set \w+ =)")

@@ -1,7 +1,7 @@
-// Checks each #include against the allowed dependencies between folders (layers.txt) and on
-// third-party libraries (doors.txt).
+// Checks each #include against the allowed dependencies between folders (layers.txt), on
+// third-party libraries (doors.txt) and on the supported headers.
 #include <algorithm>
-#include <optional>
+#include <set>
 #include <sstream>
 
 #include "tests/tidy/rules.hpp"
@@ -52,13 +52,24 @@ const Row* layer_of(const Table& layers, const std::string& folder) {
   return in_folder(folder, "actors") ? row_of(layers, "actors/<x>") : nullptr;
 }
 
-// Returns whether `target` is in one of the folders that the row lists, or in a subfolder.
-bool allowed_by(const Row& layer, std::string_view target) {
-  if (layer.value == "*") return true;
-  std::istringstream folders{layer.value};
-  for (std::string folder; folders >> folder;)
-    if (in_folder(target, folder)) return true;
+// Returns whether one of the folders that `row` lists covers the file `path`. A folder covers its
+// subfolders, except those with their own row in `layers`. "folder/*" covers those too.
+bool covers(const Table& layers, const Row& row, std::string_view path) {
+  if (row.value == "*") return true;
+  const std::string owner = folder_of(layers, path);
+  std::istringstream folders{row.value};
+  for (std::string folder; folders >> folder;) {
+    const bool with_subfolders = folder.ends_with("/*");
+    if (with_subfolders) folder.resize(folder.size() - 2);
+    if (in_folder(path, folder) && (with_subfolders || in_folder(folder, owner))) return true;
+  }
   return false;
+}
+
+// Returns the layer of `folder`, which is a folder directly under runtime or a top-level folder.
+std::string top_of(const std::string& folder) {
+  constexpr std::string_view runtime = "runtime/";
+  return folder.substr(0, folder.find('/', folder.starts_with(runtime) ? runtime.size() : 0));
 }
 
 // An actor in actors/x may include another actor's interface header, actors/y/y_api.hpp.
@@ -88,7 +99,7 @@ Findings check_layers(const SourceFile& file, const Table& layers) {
              "write it in full");
     } else if (layer == nullptr) {
       report(folder + " has no row in tests/tidy/layers.txt: say there what it may include");
-    } else if (target != folder && !allowed_by(*layer, include.path) &&
+    } else if (target != folder && !covers(layers, *layer, include.path) &&
                !is_api_of_another(folder, target, include.path)) {
       report(folder + " may not include " + include.path +
              " (tests/tidy/layers.txt: " + layer->key + " : " + layer->value +
@@ -98,7 +109,27 @@ Findings check_layers(const SourceFile& file, const Table& layers) {
   return findings;
 }
 
-Findings check_doors(const SourceFile& file, const Table& doors) {
+Findings check_layer_order(const Table& layers) {
+  Findings findings;
+  std::set<std::string> reached;
+  std::string current;
+  for (const Row& row : layers) {
+    const auto report = [&](const std::string& message) {
+      findings.push_back({"tests/tidy/layers.txt", 0, "layer order", row.key + message});
+    };
+    const std::string top = top_of(row.key);
+    if (top != current && !reached.insert(top).second) report(" must stand with " + top);
+    current = top;
+    if (top == "tests" || top == "bench") continue;
+    std::istringstream folders{row.value};
+    for (std::string folder; folders >> folder;)
+      if (!reached.contains(top_of(folder)))
+        report(" may not permit " + folder + ", which is not in this or an earlier layer");
+  }
+  return findings;
+}
+
+Findings check_doors(const SourceFile& file, const Table& doors, const Table& layers) {
   Findings findings;
   if (in_folder(file.path, "tests") || in_folder(file.path, "bench")) return findings;
   for (const Include& include : includes_of(file)) {
@@ -107,16 +138,27 @@ Findings check_doors(const SourceFile& file, const Table& doors) {
                               include.path.compare(0, door.key.size() + 1, door.key + "/") != 0 &&
                               include.path != door.key + ".hpp" && include.path != door.key + ".h";
       if (include.path.compare(0, door.key.size(), door.key) != 0 || whole_name) continue;
-      std::istringstream folders{door.value};
-      bool open = false;
-      for (std::string folder; folders >> folder;) open = open || in_folder(file.path, folder);
-      if (!open)
+      if (!covers(layers, door, file.path))
         findings.push_back({file.path, include.line, "doors",
                             include.path + " may be included only in: " +
                                 (door.value.empty() ? "tests bench" : door.value) +
                                 " (tests/tidy/doors.txt): go through that folder's interface"});
     }
   }
+  return findings;
+}
+
+Findings check_example_adapter(const SourceFile& file, const std::vector<std::string>& supported) {
+  constexpr std::string_view folder = "actors/adapters/tryton";
+  Findings findings;
+  if (!in_folder(file.path, folder)) return findings;
+  for (const Include& include : includes_of(file))
+    if (include.quoted && !in_folder(include.path, folder) &&
+        !std::ranges::contains(supported, include.path))
+      findings.push_back({file.path, include.line, "supported",
+                          include.path +
+                              " is not in config/cmake/headers-supported.txt: this adapter may "
+                              "use only what a user's adapter can"});
   return findings;
 }
 

@@ -10,6 +10,8 @@ TOP = pathlib.Path(__file__).resolve().parents[2]
 TABLE = TOP / "runtime/integration/hub/status/notices.def"
 PAGE = TOP / "docs/integration/notices.md"
 SOURCES = ("runtime/integration", "actors/adapters", "actors/adapter_host")
+# These folders raise no notices, but build other lists that look alike.
+NOT_SOURCES = (TOP / "runtime/integration/api", TOP / "runtime/integration/operations")
 INTRODUCTION = """# Notices
 
 A notice names a document, file or table that a person should check. Unlike a [dead letter](dead-letters.md), it blocks nothing and sends no
@@ -54,7 +56,8 @@ class NoticesTest(unittest.TestCase):
     maxDiff = None
 
     def test_the_table_has_the_kinds_that_the_code_raises(self):
-        texts = {file: file.read_text(encoding="utf-8") for folder in SOURCES for file in (TOP / folder).rglob("*.?pp")}
+        texts = {file: file.read_text(encoding="utf-8") for folder in SOURCES for file in (TOP / folder).rglob("*.?pp")
+                 if file.parent not in NOT_SOURCES}
         headers = "\n".join(re.findall(r"inline constexpr .*", "".join(text for file, text in texts.items() if file.suffix == ".hpp")))
         raised = set().union(*(kinds_in(text, headers) for text in texts.values()))
         listed = sorted(name for macro, name, _, _ in table_rows() if macro == "NOTICE")

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,8 +38,19 @@ using Tree = std::vector<SourceFile>;
 // Checks that every include of a project header is allowed by layers.txt and gives the path from
 // the repository root.
 Findings check_layers(const SourceFile& file, const Table& layers);
+// Checks that no row of layers.txt permits a folder of a later layer.
+Findings check_layer_order(const Table& layers);
 // Checks that third-party headers are included only in the folders that doors.txt lists for them.
-Findings check_doors(const SourceFile& file, const Table& doors);
+Findings check_doors(const SourceFile& file, const Table& doors, const Table& layers);
+// Checks that the Tryton adapter includes only its own headers and the `supported` ones.
+Findings check_example_adapter(const SourceFile& file, const std::vector<std::string>& supported);
+
+// --- adapter kinds (kinds.cpp) ---
+
+// Returns the names of the adapter kinds that the product registers.
+std::set<std::string> adapter_kinds_of(const Tree& tree);
+// Checks that no string literal of the hub names an adapter kind.
+Findings check_kind_names(const Tree& tree);
 
 // --- one file at a time (text.cpp) ---
 

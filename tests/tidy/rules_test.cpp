@@ -1,8 +1,10 @@
 // Checks that each rule reports a sample that violates it, and accepts a similar valid sample.
 #include "tests/tidy/rules.hpp"
 
+#include <fstream>
 #include <functional>
 #include <ostream>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -22,14 +24,15 @@ runtime/base :
 runtime/sys  : runtime/base
 runtime/sys/inner : runtime/base
 runtime/replication/wire : runtime/base schemas
+runtime/tool : runtime/sys/*
 actors/kit   : runtime/base
 actors/<x>   : runtime/base runtime/sys actors/kit
-actors/node  : runtime/base actors
+actors/node  : runtime/base actors/*
 tests        : *
 )");
 
 const Table doors = parse_table(R"(
-caf/       : actors runtime/daemon
+caf/       : actors/* runtime/daemon
 lmdb.h     : runtime/replication/store
 random     : runtime/sys
 boost/asio : runtime/net/http
@@ -53,7 +56,8 @@ std::vector<std::string> rules_found(const Sample& sample) {
     for (const Finding& finding : findings) found.push_back(finding.rule);
   };
   take(check_layers(file, layers));
-  take(check_doors(file, doors));
+  take(check_doors(file, doors, layers));
+  take(check_example_adapter(file, {"runtime/base/json.hpp"}));
   take(check_words(file));
   take(check_shape(file));
   take(check_catches(file));
@@ -82,7 +86,9 @@ INSTANTIATE_TEST_SUITE_P(
         Sample{"layers", "actors/gateway/a.cpp", "#include \"actors/replica/replica.hpp\"\n"},
         Sample{"layers", "actors/node/a.cpp", "#include \"runtime/sys/clock.hpp\"\n"},
         Sample{"layers", "runtime/sys/inner/a.cpp", "#include \"runtime/sys/clock.hpp\"\n"},
-        Sample{"", "actors/gateway/a.cpp", "#include \"runtime/sys/inner/b.hpp\"\n"},
+        Sample{"layers", "actors/gateway/a.cpp", "#include \"runtime/sys/inner/b.hpp\"\n"},
+        Sample{"", "actors/gateway/a.cpp", "#include \"runtime/sys/no_row/b.hpp\"\n"},
+        Sample{"", "runtime/tool/a.cpp", "#include \"runtime/sys/inner/b.hpp\"\n"},
         Sample{"", "actors/node/a.cpp", "#include \"actors/replica/effects.hpp\"\n"},
         Sample{"", "actors/gateway/a.cpp", "#include \"actors/replica/replica_api.hpp\"\n"},
         Sample{"", "actors/gateway/a.cpp", "#include \"actors/gateway/batch.hpp\"\n"},
@@ -98,10 +104,23 @@ INSTANTIATE_TEST_SUITE_P(
                     Sample{"doors", "actors/kit/a.cpp", "#include <boost/asio.hpp>\n"},
                     Sample{"doors", "actors/kit/a.cpp", "#include <boost/asio/ip/tcp.hpp>\n"},
                     Sample{"doors", "runtime/net/http/a.cpp", "#include <curl/curl.h>\n"},
+                    Sample{"doors", "runtime/sys/inner/a.cpp", "#include <random>\n"},
+                    Sample{"", "runtime/sys/no_row/a.cpp", "#include <random>\n"},
                     Sample{"", "runtime/net/http/a.cpp", "#include <boost/asio.hpp>\n"},
                     Sample{"", "actors/kit/a.cpp", "#include <caf/all.hpp>\n"},
                     Sample{"", "runtime/base/a.cpp", "#include <random_other.hpp>\n"},
                     Sample{"", "tests/unit/a.cpp", "#include <lmdb.h>\n"}));
+
+INSTANTIATE_TEST_SUITE_P(
+    ExampleAdapter, PlantedSample,
+    testing::Values(
+        Sample{"supported", "actors/adapters/tryton/a.cpp", "#include \"runtime/base/url.hpp\"\n"},
+        Sample{"supported", "actors/adapters/tryton/a.cpp",
+               "#include \"actors/adapters/http/b.hpp\"\n"},
+        Sample{"", "actors/adapters/tryton/a.cpp", "#include \"runtime/base/json.hpp\"\n"},
+        Sample{"", "actors/adapters/tryton/a.cpp", "#include \"actors/adapters/tryton/b.hpp\"\n"},
+        Sample{"", "actors/adapters/tryton/a.cpp", "#include <string>\n"},
+        Sample{"", "actors/adapters/http/a.cpp", "#include \"runtime/base/url.hpp\"\n"}));
 
 INSTANTIATE_TEST_SUITE_P(
     Words, PlantedSample,
@@ -184,6 +203,72 @@ std::vector<std::string> paths(const Findings& findings) {
   std::vector<std::string> result;
   for (const Finding& finding : findings) result.push_back(finding.path);
   return result;
+}
+
+TEST(LayerOrder, PermitsOnlyTheSameAndEarlierLayers) {
+  const auto faults_of = [](const std::string& row) {
+    return check_layer_order(parse_table("runtime/a :\nruntime/b :\n" + row +
+                                         "\nruntime/c : runtime/b/*\nactors/kit :\ntests : *"))
+        .size();
+  };
+  EXPECT_EQ(faults_of("runtime/b/x : runtime/a runtime/a/* runtime/b runtime/b/y"), 0u);
+  for (const char* row : {"runtime/b/x : runtime/c", "runtime/b/x : runtime/a runtime/c/hub",
+                          "runtime/b/x : runtime/*", "runtime/b/x : *", "runtime/b/x : actors/kit",
+                          "runtime/a/x : runtime/b"})
+    EXPECT_EQ(faults_of(row), 1u) << row;
+}
+
+// Returns whether the project's own layers.txt lets a file of `folder` include one of `target`.
+bool project_permits(const std::string& folder, const std::string& target) {
+  std::ostringstream table;
+  table << std::ifstream{"tests/tidy/layers.txt"}.rdbuf();
+  const SourceFile file = make_source(folder + "/a.cpp", "#include \"" + target + "/b.hpp\"\n");
+  return check_layers(file, parse_table(table.str())).empty();
+}
+
+TEST(ProjectLayers, KeepTheHubOutOfTheRuntime) {
+  for (const char* folder :
+       {"runtime/api", "runtime/operations/backup", "runtime/operations/events", "actors/backup",
+        "actors/gateway", "actors/service_host", "actors/upgrade"})
+    for (const char* target :
+         {"runtime/integration", "runtime/integration/hub", "runtime/integration/mapping"})
+      EXPECT_FALSE(project_permits(folder, target)) << folder << " includes " << target;
+  EXPECT_TRUE(project_permits("runtime/integration/api", "runtime/api"));
+  EXPECT_TRUE(project_permits("actors/adapter_host", "runtime/integration/hub/inbound"));
+}
+
+TEST(ProjectLayers, KeepTheEngineOutOfAdapters) {
+  EXPECT_FALSE(project_permits("actors/adapters/file", "runtime/integration/hub"));
+  EXPECT_FALSE(project_permits("actors/adapters/odbc", "runtime/integration/hub/letters"));
+  EXPECT_TRUE(project_permits("actors/adapters/odbc", "runtime/integration"));
+  EXPECT_TRUE(project_permits("actors/adapters/file", "runtime/integration/text"));
+}
+
+Findings kind_names_in(const char* path, const char* text) {
+  return check_kind_names(
+      tree_of({{"runtime/daemon/kinds.cpp", "kinds.add(\"file\", a);\nkinds.add(\"http\", b);\n"},
+               {"actors/adapters/erp/erp.cpp", "kinds.add(\n    \"erp\", c);\n"},
+               {path, text}}));
+}
+
+TEST(KindNames, AreFoundInTheLiteralsOfTheHub) {
+  const Findings findings =
+      kind_names_in("runtime/integration/hub/a.hpp", "f(\"a\");\n\nbool a = name == \"erp\";\n");
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].line, 3u);
+  for (const char* path : {"runtime/integration/hub/inbound/a.cpp", "runtime/integration/api/a.cpp",
+                           "actors/adapter_host/a.cpp"})
+    for (const char* text : {"f(kind != \"file\");\n", "f(\"applies only to http\");\n",
+                             "f(R\"({\"kind\":\"erp\"})\");\n"})
+      EXPECT_EQ(kind_names_in(path, text).size(), 1u) << path << ": " << text;
+}
+
+TEST(KindNames, AreNotConfusedWithOtherWords) {
+  for (const char* text : {"// kind = \"erp\"\n", "#include \"runtime/net/http/message.hpp\"\n",
+                           "http::get(\"http://a\");\n", "text_of(receipt, \"file\");\n",
+                           "f(kind, \"the file is empty\");\n", "f(\"interpret\", \"ftp\");\n"})
+    EXPECT_THAT(kind_names_in("runtime/integration/hub/a.cpp", text), IsEmpty()) << text;
+  EXPECT_THAT(kind_names_in("actors/adapters/erp/a.cpp", "f(kind == \"erp\");\n"), IsEmpty());
 }
 
 TEST(TopLevel, IsClosed) {

@@ -27,6 +27,7 @@ class Blanker {
         if (open == std::string_view::npos) return out_;
         const std::string end = ")" + std::string{text_.substr(at_ + 2, open - at_ - 2)} + "\"";
         skip_to(end, end.size());
+        strings_.push_back(text_.substr(open + 1, at_ - end.size() - open - 1));
       } else if (text_[at_] == '"' || (text_[at_] == '\'' && !within_number())) {
         skip_literal(text_[at_]);
       } else {
@@ -35,6 +36,9 @@ class Blanker {
     }
     return out_;
   }
+
+  // The contents of the string literals that run() has found. They point into the text.
+  const std::vector<std::string_view>& strings() const { return strings_; }
 
  private:
   bool starts(std::string_view what) const { return text_.substr(at_, what.size()) == what; }
@@ -58,12 +62,14 @@ class Blanker {
     while (end < text_.size() && text_[end] != quote && text_[end] != '\n')
       end += text_[end] == '\\' ? 2 : 1;
     ++at_;
+    if (quote == '"') strings_.push_back(text_.substr(at_, end - at_));
     blank_until(std::min(end, text_.size()));
     ++at_;
   }
 
   std::string_view text_;
   std::string out_;
+  std::vector<std::string_view> strings_;
   std::size_t at_ = 0;
 };
 
@@ -94,6 +100,19 @@ SourceFile make_source(std::string path, std::string text) {
   file.lines = split_lines(file.text);
   if (file.is_cpp()) file.code = split_lines(Blanker{file.text}.run());
   return file;
+}
+
+std::vector<Literal> literals_of(const SourceFile& file) {
+  Blanker blanker{file.text};
+  blanker.run();
+  std::vector<Literal> literals;
+  std::size_t line = 1;
+  const char* counted = file.text.data();
+  for (const std::string_view text : blanker.strings()) {
+    for (; counted != text.data(); ++counted) line += *counted == '\n' ? 1 : 0;
+    literals.push_back({line, std::string{text}});
+  }
+  return literals;
 }
 
 std::vector<SourceFile> load_tree(const fs::path& top) {

@@ -24,6 +24,14 @@ struct SourceFile {
 
 SourceFile make_source(std::string path, std::string text);
 
+struct Literal {
+  std::size_t line = 0;  // Counts from 1.
+  std::string text;      // As it is written between the quotes.
+};
+
+// Returns the string literals of a C++ file, including the quoted paths of its includes.
+std::vector<Literal> literals_of(const SourceFile& file);
+
 // Returns all files of the project, sorted by path. Build directories and version control data are
 // skipped.
 std::vector<SourceFile> load_tree(const std::filesystem::path& top);

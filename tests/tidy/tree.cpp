@@ -249,19 +249,24 @@ Findings check_old_versions(const Tree& tree) {
 Findings check_tree(const Tree& tree) {
   const Table layers = table_of(tree, "tests/tidy/layers.txt");
   const Table doors = table_of(tree, "tests/tidy/doors.txt");
+  const SourceFile* headers = find(tree, "config/cmake/headers-supported.txt");
+  const auto supported = headers == nullptr ? std::vector<std::string>{} : headers->lines;
   Findings all;
   const auto take = [&](Findings found) {
     std::move(found.begin(), found.end(), std::back_inserter(all));
   };
   for (const SourceFile& file : tree) {
     take(check_layers(file, layers));
-    take(check_doors(file, doors));
+    take(check_doors(file, doors, layers));
+    take(check_example_adapter(file, supported));
     take(check_shape(file));
     take(check_words(file));
     take(check_catches(file));
     take(check_usings(file));
     take(check_terms(file));
   }
+  take(check_layer_order(layers));
+  take(check_kind_names(tree));
   take(check_top_level(tree));
   take(check_source_map(tree));
   take(check_dead_files(tree));

@@ -7,7 +7,7 @@ foreach(layer base base/config base/metrics sys
         actor
         operations/region operations/upgrade operations/backup operations/doctor operations/alerts operations/events
         api/oidc api
-        integration/text integration/workbook integration integration/edi integration/answers
+        integration/text integration/workbook integration integration/edi integration/answers integration/api
         daemon tool tryton
         lab/linearizability lab/torture)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${layer}/CMakeLists.txt)

@@ -1,3 +1,4 @@
 mainstay_library(actors_adapters_common
-  SOURCES settings.cpp
-  DEPENDS mainstay_base mainstay_config)
+  SOURCES conversions.cpp describe.cpp settings.cpp
+  DEPENDS mainstay_base mainstay_config
+  PRIVATE_DEPENDS mainstay_integration)

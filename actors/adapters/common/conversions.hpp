@@ -1,11 +1,13 @@
-// Conversions of an external system's values that several adapters need. They never fail.
+// Conversions of an external system's values that several adapters need.
 #pragma once
 
 #include <charconv>
 #include <string>
 #include <string_view>
 
+#include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/base/result.hpp"
 
 namespace mainstay::adapters {
 
@@ -23,5 +25,10 @@ inline std::string text_at(const json::Value& value, std::string_view pointer) {
   if (found == nullptr) return {};
   return found->is(json::Type::string) || found->is(json::Type::number) ? found->text() : "";
 }
+
+// Rounds a number to `digits` decimal places, and a tie to the even neighbour. It suits a system
+// that computes with floating point: 0.30000000000000004 becomes 0.3. Errors: invalid_argument if
+// the result does not fit a Decimal. REQUIRES: json::is_number(number).
+Result<Decimal> rounded(std::string_view number, unsigned digits);
 
 }  // namespace mainstay::adapters

@@ -1,3 +1,3 @@
 mainstay_library(actors_adapters_edi
-  SOURCES edi_adapter.cpp edi_settings.cpp rejections.cpp
+  SOURCES edi_adapter.cpp edi_capabilities.cpp edi_settings.cpp rejections.cpp
   DEPENDS mainstay_base mainstay_integration mainstay_integration_edi mainstay_actors_adapters_folder)

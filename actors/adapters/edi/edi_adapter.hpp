@@ -100,5 +100,6 @@ class EdiAdapter final : public FolderAdapter {
 
 Result<std::unique_ptr<integration::Adapter>> make_edi_adapter(
     const integration::AdapterContext& context);
+integration::Capabilities describe_edi_adapter(const json::Value& settings);
 
 }  // namespace mainstay::adapters

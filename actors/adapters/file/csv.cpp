@@ -24,11 +24,11 @@
 
 #include <fmt/format.h>
 
+#include "actors/adapters/common/describe.hpp"
 #include "actors/adapters/file/row_rules.hpp"
 #include "actors/adapters/file/sheet_cells.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_items.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/text/table.hpp"
 
 namespace mainstay::adapters {
@@ -412,6 +412,19 @@ Value object_of(const std::vector<std::string>& columns, std::vector<std::string
   return Value::object(std::move(members));
 }
 
+Result<std::string> csv_cell(const Value& document, const Value& item, const std::string& column) {
+  const bool is_pointer = column.starts_with('/');
+  const Value* found = is_pointer ? json::find(item, column) : item.find(column);
+  if (found == nullptr && is_pointer)
+    if (const Value* outer = json::find(document, column);
+        outer != nullptr && !has_inner_values(*outer))
+      found = outer;
+  if (found == nullptr || found->is(json::Type::null)) return std::string{};
+  if (found->is(json::Type::string) || found->is(json::Type::number)) return found->text();
+  if (found->is(json::Type::boolean)) return json::to_text(*found);
+  return fail(Errc::invalid_argument, "column " + column + " must be a string or a number");
+}
+
 }  // namespace
 
 TableForm table_form_of(const CsvForm& form) {
@@ -507,12 +520,37 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
   }
 }
 
+Result<CsvCells> csv_cells(const Value& document, const std::string& rows,
+                           const std::vector<std::string>& columns) {
+  std::vector<const Value*> items{&document};
+  const Value no_item = Value::object();
+  if (!rows.empty()) {
+    const Value* found = json::find(document, rows);
+    if (found == nullptr || !found->is(json::Type::array))
+      return fail(Errc::invalid_argument,
+                  "the document must contain an array of rows at the JSON pointer " + rows);
+    items.clear();
+    for (const Value& item : found->items()) items.push_back(&item);
+    const bool shows_action =
+        std::ranges::count(columns, "/action") != 0 && document.find("action") != nullptr;
+    if (items.empty() && shows_action) items.push_back(&no_item);
+  }
+  CsvCells cells;
+  for (const Value* item : items) {
+    std::vector<std::string>& row = cells.emplace_back();
+    for (const std::string& column : columns) {
+      TRY_ASSIGN(row.emplace_back(), csv_cell(document, *item, column));
+    }
+  }
+  return cells;
+}
+
 Result<std::string> write_csv(const Value& document, const std::string& rows, const CsvForm& form) {
   const auto line = [&form](const std::vector<std::string>& fields) {
     return text::table_line(fields, delimiter_of(form), "\r\n", form.quote);
   };
   std::string out = form.header ? line(form.columns) : "";
-  TRY_ASSIGN(const auto cells, integration::csv_cells(document, rows, form.columns));
+  TRY_ASSIGN(const auto cells, csv_cells(document, rows, form.columns));
   const std::string separators = std::string{delimiter_of(form)} + "\r\n";
   for (const std::vector<std::string>& fields : cells) {
     for (std::size_t i = 0; i < fields.size(); ++i)

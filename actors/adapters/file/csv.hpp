@@ -61,6 +61,17 @@ std::vector<std::string> missing_columns(const text::Table& table, const CsvForm
 // with string values. Errors: invalid_argument.
 Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool whole);
 
+using CsvCells = std::vector<std::vector<std::string>>;
+
+// Returns the rows of a CSV file for the document. There is one row for each item of the array at
+// the JSON pointer `rows`, or one for the document if `rows` is "". A column is a field name of the
+// item, or a JSON pointer. A pointer that the item lacks refers to the document.
+//
+// A withdrawal has no items. It still gets one row if the columns include its `/action`.
+// Errors: invalid_argument.
+Result<CsvCells> csv_cells(const json::Value& document, const std::string& rows,
+                           const std::vector<std::string>& columns);
+
 // Writes the document as one CSV row. If the JSON pointer `rows` is not empty, it writes one row
 // for each item of that array instead. Each entry of `form.columns` is a field name or a JSON
 // pointer. Errors: invalid_argument.

@@ -281,6 +281,15 @@ std::optional<integration::MissingFact> FileAdapter::missing_for(const RawMessag
 }
 
 Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
+  return read_message(message, true);
+}
+
+Result<std::vector<Value>> FileAdapter::decode_leniently(const RawMessage& message) {
+  return read_message(message, !message.content_type.starts_with("text/csv"));
+}
+
+Result<std::vector<Value>> FileAdapter::read_message(const RawMessage& message,
+                                                     bool checks_cells) const {
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
   const FileIn* in = in_of_message(message);
@@ -292,7 +301,7 @@ Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
   // check_group() rejects a group whose rows disagree, for example in their customer. fit_cells()
   // adapts the decimal marks of a workbook's numbers, and rejects quantities in merged cells. Both
   // are skipped if the hub decodes the message only to learn the keys of its records.
-  if (message.content_type != integration::keys_only_content) {
+  if (checks_cells) {
     const auto known = mappings_.find(message.type);
     const integration::Mapping* mapping = known == mappings_.end() ? nullptr : known->second.get();
     TRY(check_group(document, in->form.csv, mapping));

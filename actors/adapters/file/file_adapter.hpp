@@ -9,9 +9,7 @@
 
 #include "actors/adapters/file/formats.hpp"
 #include "actors/adapters/folder/folder_adapter.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 
@@ -54,16 +52,15 @@ struct FileAdapterOptions {
   std::vector<FileObserve> observe;
 };
 
-class FileAdapter final : public FolderAdapter,
-                          public integration::ReadsMappings,
-                          public integration::HoldsMessages,
-                          public integration::ObservesPast {
+class FileAdapter final : public FolderAdapter {
  public:
   // `clock` must outlive this.
   FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, FileAdapterOptions options);
 
   void take_mappings(const integration::MappingsByType& mappings) override { mappings_ = mappings; }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override;
+  Result<std::vector<json::Value>> decode_leniently(
+      const integration::RawMessage& message) override;
   std::optional<integration::MissingFact> missing_for(
       const integration::RawMessage& message) const override;
   integration::EffectResult apply(const integration::Effect& effect) override;
@@ -78,6 +75,8 @@ class FileAdapter final : public FolderAdapter,
   const FileIn* in_of_name(std::string_view name) const;
   // Returns the [[settings.in]] table that produced the message, or nullptr.
   const FileIn* in_of_message(const integration::RawMessage& message) const;
+  Result<std::vector<json::Value>> read_message(const integration::RawMessage& message,
+                                                bool checks_cells) const;
   // Splits the content of an inbound file into messages. The base class calls it for each file.
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
@@ -113,5 +112,6 @@ class FileAdapter final : public FolderAdapter,
 
 Result<std::unique_ptr<integration::Adapter>> make_file_adapter(
     const integration::AdapterContext& context);
+integration::Capabilities describe_file_adapter(const json::Value& settings);
 
 }  // namespace mainstay::adapters

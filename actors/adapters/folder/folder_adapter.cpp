@@ -23,7 +23,7 @@ FolderAdapter::FolderAdapter(std::unique_ptr<Folder> folder, const sys::Clock& c
       source_(*folder_, clock, layout_.source, std::move(type_of), std::move(split),
               std::move(before_archive)),
       files_{*folder_, clock, source_, layout_.sinks, std::move(before_replay)} {
-  source_.report_to(*this);
+  source_.report_to(board_);
 }
 
 integration::AdapterTraits FolderAdapter::traits() const {

@@ -4,9 +4,7 @@
 
 #include "actors/adapters/folder/folder_files.hpp"
 #include "actors/adapters/folder/guarded_folder.hpp"
-#include "runtime/integration/hub/outbound/numbers.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 
@@ -18,12 +16,9 @@ struct FolderLayout {
   std::vector<std::string> others = {};  // Further directories that must be mounted.
 };
 
-class FolderAdapter : public integration::Adapter,
-                      public integration::Numbered,
-                      public integration::ReportsNotices,
-                      public integration::ExchangesFiles,
-                      public integration::TestsAccess {
+class FolderAdapter : public integration::ExtendedAdapter {
  public:
+  void take_notices(const integration::NoticeBoard& board) override { board_ = board; }
   void take_numbers(integration::Numbers& numbers) override { folder_->remember_in(numbers); }
   integration::ExchangeFiles* exchange_files() override { return &files_; }
   integration::AdapterTraits traits() const override;
@@ -53,6 +48,7 @@ class FolderAdapter : public integration::Adapter,
 
  private:
   const FolderLayout layout_;
+  integration::NoticeBoard board_;
   // Finds the complete inbound files, and archives them after their messages are committed.
   FolderSource source_;
   // Tells the hub about unread, uncollected and archived files.

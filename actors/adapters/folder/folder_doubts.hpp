@@ -15,7 +15,7 @@ class FolderDoubts {
  public:
   // The objects passed by reference must outlive this object.
   FolderDoubts(Folder& folder, const sys::Clock& clock, const FolderSource& source,
-               const integration::ReportsNotices& notices)
+               const integration::NoticeBoard& notices)
       : folder_{folder}, clock_{clock}, source_{source}, notices_{notices} {}
 
   // Reports the symbolic links and special files in the input directory, and withdraws the notices
@@ -33,7 +33,7 @@ class FolderDoubts {
   Folder& folder_;
   const sys::Clock& clock_;
   const FolderSource& source_;
-  const integration::ReportsNotices& notices_;
+  const integration::NoticeBoard& notices_;
   // The notices about links that were last reported.
   std::optional<std::vector<integration::Notice>> links_;
   MonotonicTime next_review_{};  // The time of the next check of the quarantine directory.

@@ -8,7 +8,7 @@
 
 #include "actors/adapters/folder/folder_sink.hpp"
 #include "actors/adapters/folder/folder_source.hpp"
-#include "runtime/integration/hub/exchange_files.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 

@@ -2,7 +2,7 @@
 
 #include "actors/adapters/folder/local_folder.hpp"
 #include "actors/adapters/folder/sftp_folder.hpp"
-#include "runtime/integration/hub/missing_declarations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 

@@ -13,7 +13,6 @@
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/hub/collections.hpp"
 
 namespace mainstay::adapters {
 
@@ -81,7 +80,7 @@ FolderSource::FolderSource(Folder& folder, const sys::Clock& clock, FolderSource
       order_{folder_},
       archive_order_{folder_} {}
 
-void FolderSource::report_to(const integration::ReportsNotices& notices) {
+void FolderSource::report_to(const integration::NoticeBoard& notices) {
   doubts_ = std::make_shared<FolderDoubts>(folder_, clock_, *this, notices);
 }
 

@@ -46,8 +46,7 @@
 #include "actors/adapters/folder/folder.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/directory_watch.hpp"
 
@@ -74,7 +73,7 @@ class FolderSource {
                Split split, BeforeArchive before_archive = nullptr);
 
   // Enables notices about files that the adapter cannot read. `notices` must outlive this object.
-  void report_to(const integration::ReportsNotices& notices);
+  void report_to(const integration::NoticeBoard& notices);
 
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
   // Waits at most `longest` until a matching file arrives, or until a known file has been unchanged

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "actors/adapters/folder/folder.hpp"
-#include "runtime/integration/hub/outbound/numbers.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 

@@ -8,7 +8,6 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/hub/collections.hpp"
 
 namespace mainstay::adapters {
 

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "actors/adapters/http/http_calls.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 

@@ -166,15 +166,6 @@ bool has_error_field(std::string_view body, const Answers& answers) {
   return false;
 }
 
-bool is_page(std::string_view body) {
-  constexpr std::size_t beginning = 1'024;
-  const std::size_t first = body.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos || body[first] != '<') return false;
-  const std::string text = lower(body.substr(first, beginning));
-  return text.find("<html") != std::string::npos ||
-         text.find("<!doctype html") != std::string::npos;
-}
-
 std::string quoted(std::string_view body, const Answers& answers) {
   std::string message;
   if (json::check(body))

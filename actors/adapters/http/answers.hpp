@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/adapters/common/conversions.hpp"
+#include "actors/adapters/web/transport.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/net/http/client.hpp"
@@ -53,7 +54,6 @@ enum class BodyMeaning : std::uint8_t {
   page,
 };
 BodyMeaning classify_body(std::string_view body, const Answers& answers);
-bool is_page(std::string_view body);
 // Returns true if the body has a value in `error`, `errors` or `errcode`, and there are no rules
 // for `success` or `refused`. If the body also holds the requested data, such a field may be only a
 // warning. Otherwise, it means failure.

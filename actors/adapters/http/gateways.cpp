@@ -6,7 +6,6 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_items.hpp"
-#include "runtime/base/utf8.hpp"
 
 namespace mainstay::adapters {
 
@@ -36,21 +35,6 @@ bool may_be_no_route(const http::Reply& reply) {
   // the bare phrase "Not Found".
   return names_gateway(reply) ||
          (!text.empty() && !json::check(text) && lower(text) != "not found");
-}
-
-bool is_redirect(const http::Reply& reply) {
-  return reply.status >= 300 && reply.status < 400 && reply.status != 304;
-}
-
-std::string status_text(const http::Reply& reply) {
-  constexpr std::size_t target_bytes_max = 300;
-  std::string text = "status " + std::to_string(reply.status);
-  if (const auto target = reply.headers.find("Location"); target && is_redirect(reply))
-    text +=
-        " (a redirect to " +
-        well_formed(target->substr(0, std::min(target->find_first_of("?#"), target_bytes_max))) +
-        ", which the adapter does not follow)";
-  return text;
 }
 
 }  // namespace mainstay::adapters

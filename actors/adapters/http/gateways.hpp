@@ -2,9 +2,7 @@
 // system.
 #pragma once
 
-#include <string>
-
-#include "runtime/net/http/client.hpp"
+#include "runtime/net/http/call.hpp"
 
 namespace mainstay::adapters {
 
@@ -13,11 +11,5 @@ bool may_be_no_route(const http::Reply& reply);
 
 // Returns true if the response has the text with which common gateways report a missing route.
 bool names_gateway(const http::Reply& reply);
-
-bool is_redirect(const http::Reply& reply);
-
-// Returns a text such as "status 404". For a redirect, it adds the target but omits the query,
-// which may contain a token.
-std::string status_text(const http::Reply& reply);
 
 }  // namespace mainstay::adapters

@@ -13,7 +13,7 @@
 #include "actors/adapters/http/pages.hpp"
 #include "actors/adapters/http/webhook.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -67,9 +67,7 @@ struct HttpAdapterOptions {
   bool idempotent = false;
 };
 
-class HttpAdapter final : public integration::Adapter,
-                          public integration::TestsAccess,
-                          public integration::TestsLookups {
+class HttpAdapter final : public integration::ExtendedAdapter {
  public:
   // `clock` must outlive this.
   HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock);
@@ -138,5 +136,6 @@ class HttpAdapter final : public integration::Adapter,
 
 Result<std::unique_ptr<integration::Adapter>> make_http_adapter(
     const integration::AdapterContext& context);
+integration::Capabilities describe_http_adapter(const json::Value& settings);
 
 }  // namespace mainstay::adapters

@@ -18,7 +18,8 @@
 #include "actors/adapters/http/http_adapter.hpp"
 #include "actors/adapters/http/login.hpp"
 #include "runtime/base/ascii.hpp"
-#include "runtime/integration/hub/missing_declarations.hpp"
+#include "runtime/base/time_zone.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/mapping/date_pattern.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -275,7 +276,7 @@ class Reader {
     poll.since_is_counter = settings.boolean("since_is_counter", false);
     const std::string text = settings.text("since_offset", "");
     if (text.empty()) return;
-    if (const auto offset = integration::offset_of(text))
+    if (const auto offset = offset_of(text))
       poll.since_offset = *offset;
     else
       settings.wrong("since_offset", offset.error().message);

@@ -1,6 +1,6 @@
 // A 2xx status does not always mean that an operation was applied, so a lookup confirms it. If the
 // lookup does not find the operation, it is "unconfirmed", and the hub takes over
-// (applied_operations.hpp).
+// (`unconfirmed_operation` in extended_adapter.hpp).
 //
 // A receipt is the JSON summary of a response, which the hub stores with the operation. The file
 // uses these helpers:

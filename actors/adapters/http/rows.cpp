@@ -7,7 +7,7 @@
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/details.hpp"
 #include "actors/adapters/http/since.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 

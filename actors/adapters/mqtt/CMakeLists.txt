@@ -9,7 +9,7 @@ set_source_files_properties(${generated}.cc PROPERTIES COMPILE_OPTIONS "-w" SKIP
 
 mainstay_library(actors_adapters_mqtt
   SOURCES ${generated}.cc arrivals.cpp counter_series.cpp counters.cpp host_state.cpp mqtt_adapter.cpp mqtt_link.cpp mqtt_settings.cpp
-          production.cpp sparkplug_host.cpp sparkplug_payload.cpp counter_doubts.cpp
+          production.cpp sparkplug_host.cpp sparkplug_payload.cpp counter_doubts.cpp mqtt_capabilities.cpp
   DEPENDS mainstay_base mainstay_integration
   PRIVATE_DEPENDS mainstay_http mainstay_sys mainstay_actors_adapters_common mainstay_actors_adapters_web
                   protobuf::libprotobuf-lite PkgConfig::MOSQUITTO)

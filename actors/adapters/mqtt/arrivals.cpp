@@ -8,7 +8,7 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/position_extension.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 

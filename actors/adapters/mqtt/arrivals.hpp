@@ -16,7 +16,7 @@
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 

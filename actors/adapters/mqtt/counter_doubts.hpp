@@ -12,7 +12,7 @@
 
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 

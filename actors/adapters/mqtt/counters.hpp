@@ -20,8 +20,7 @@
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 

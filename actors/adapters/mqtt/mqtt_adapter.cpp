@@ -35,8 +35,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/random.hpp"
 
@@ -73,12 +72,7 @@ std::string rebirth_payload() {
   return encode_payload({wall_ms(), std::nullopt, {metric}});
 }
 
-class MqttAdapter final : public Adapter,
-                          public KeepsTruncated,
-                          public KeepsTotals,
-                          public HoldsMessages,
-                          public ReportsNotices,
-                          public integration::TestsAccess {
+class MqttAdapter final : public ExtendedAdapter {
  public:
   MqttAdapter(std::string name, MqttSettings settings)
       : name_{std::move(name)},
@@ -102,6 +96,7 @@ class MqttAdapter final : public Adapter,
   }
   Result<void> acknowledge(const std::string& position) override;
   void keep_truncated(const TruncatedMessages& messages) override { truncated_ = messages; }
+  void take_notices(const NoticeBoard& board) override { board_ = board; }
   void take_mappings(const MappingsByType& mappings) override { mappings_ = mappings; }
   // Returns the position to save when an operator asks to replace `saved` with `asked`. The saved
   // position is kept if it holds counter totals. A broker cannot replay messages, so a different
@@ -165,6 +160,7 @@ class MqttAdapter final : public Adapter,
   std::unique_ptr<SparkplugHost> host_;
   std::unique_ptr<Counters> counters_;
   std::uint64_t reported_gaps_ = 0;
+  NoticeBoard board_;
   std::vector<Notice> notices_;  // Notices that the next fetch will store.
   // The warnings that were logged since `warned_since_`, which warn() does not repeat.
   std::set<std::string> warned_;
@@ -371,7 +367,7 @@ Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t message
   for (MqttLink* link : {reports_.get(), sparkplug_.get()})
     while (link != nullptr && arrivals_.size() < most && link->receive_more()) take_received();
   take_received();
-  if (!notices_.empty()) TRY(report(notices_));
+  if (!notices_.empty()) TRY(board_.report(notices_));
   notices_.clear();
   if (!arrivals_.any_after(fetched_) && !is_listening())
     return fail(Errc::unavailable, "the connection to the broker was lost");

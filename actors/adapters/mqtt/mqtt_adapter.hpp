@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/capabilities.hpp"
 
 namespace mainstay::adapters {
 
@@ -13,5 +14,6 @@ namespace mainstay::adapters {
 // a file named in the settings is missing.
 Result<std::unique_ptr<integration::Adapter>> make_mqtt_adapter(
     const integration::AdapterContext& context);
+integration::Capabilities describe_mqtt_adapter(const json::Value& settings);
 
 }  // namespace mainstay::adapters

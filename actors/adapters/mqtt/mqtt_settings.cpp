@@ -3,7 +3,7 @@
 #include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/web/transport.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/integration/hub/missing_declarations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 

@@ -84,8 +84,7 @@ Column column_for(Column column, const json::Value& value) {
 }
 
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
-                        const std::string& source, const json::Value& field,
-                        const integration::Zone* zone) {
+                        const std::string& source, const json::Value& field, const Zone* zone) {
   const Cell value = sql::value_at(field, "");
   if (!value) return Cell{};
   column = column_for(std::move(column), field);
@@ -104,7 +103,7 @@ Result<Cell> exact_cell(Connection& connection, const std::string& target, Colum
     TRY(sql::exact_value(target, column_of("", "decimal" + column.declared.substr(limits)).type,
                          source, *value, zone, column.declared));
   // MySQL's TIMESTAMP stores an instant, so it needs no declared zone.
-  static const integration::ZonePtr utc = integration::find_zone("Z").value();
+  static const ZonePtr utc = find_zone("Z").value();
   const bool is_instant =
       is_local_instant(column) && !time_parts_of(*value).value_or(TimeParts{}).zone.empty();
   TRY_ASSIGN(std::string exact, sql::exact_value(target, column.type, source, *value,

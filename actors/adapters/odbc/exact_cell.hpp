@@ -20,8 +20,7 @@ Column column_for(Column column, const json::Value& value);
 // and the field in error messages. Errors: those of sql::exact_value(), and those of Connection,
 // because a time zone conversion may query the database.
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
-                        const std::string& source, const json::Value& field,
-                        const integration::Zone* zone);
+                        const std::string& source, const json::Value& field, const Zone* zone);
 
 // Returns true if the stored number is the written number with fewer decimals. REQUIRES: the two
 // values differ.

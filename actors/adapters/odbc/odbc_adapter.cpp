@@ -9,13 +9,7 @@
 #include "actors/adapters/odbc/poller.hpp"
 #include "actors/adapters/odbc/writer.hpp"
 #include "actors/adapters/sql/documents.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/inbound/deleted_items.hpp"
-#include "runtime/integration/hub/inbound/listed_items.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
-#include "runtime/integration/hub/status/setup.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -35,15 +29,7 @@ std::string no_write_for(const Effect& effect) {
          effect.type + "'";
 }
 
-class OdbcAdapter final : public integration::Adapter,
-                          public integration::KeepsTruncated,
-                          public integration::FindsDeleted,
-                          public integration::ReadsListedItems,
-                          public integration::FindsKeys,
-                          public integration::LocksKeys,
-                          public integration::ChecksSetup,
-                          public integration::TestsAccess,
-                          public integration::SkipsUnreadable {
+class OdbcAdapter final : public integration::ExtendedAdapter {
  public:
   OdbcAdapter(const integration::AdapterContext& context, OdbcSettings settings)
       : name_{context.name},
@@ -133,6 +119,9 @@ class OdbcAdapter final : public integration::Adapter,
     return settings_.tests_login ? probe() : connection_.test_without_login();
   }
 
+  Result<std::vector<integration::SetupCheck>> check_source() override {
+    return std::vector<integration::SetupCheck>{};
+  }
   Result<std::vector<integration::SetupCheck>> check_destinations() override;
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;
 

@@ -301,7 +301,7 @@ Result<OdbcSettings> read_settings(const integration::AdapterContext& context) {
   settings.marker_name = from.text("marker_name", context.name);
   for (Settings& table : from.tables("poll")) add_once(table, settings.polls, read_poll(table));
   for (Settings& table : from.tables("write")) add_once(table, settings.writes, read_write(table));
-  const integration::ZonePtr zone = sql::take_zone(from);
+  const ZonePtr zone = sql::take_zone(from);
   for (Write& write : settings.writes) write.zone = zone;
   settings.observe = take_texts(from, "observe");
   for (auto& [kind, query] : settings.observe) {

@@ -99,7 +99,7 @@ struct Write {
   Sources replace;
   std::string replace_where;  // An SQL condition that a row must meet to be replaced.
   // The time zone of the columns that have none, or null if it is not declared.
-  integration::ZonePtr zone;
+  ZonePtr zone;
 };
 
 struct OdbcSettings {

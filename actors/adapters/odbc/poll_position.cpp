@@ -9,7 +9,7 @@
 
 #include "actors/adapters/common/settings.hpp"
 #include "runtime/base/json_fields.hpp"
-#include "runtime/integration/position_extension.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::odbc {
 

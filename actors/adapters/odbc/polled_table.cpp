@@ -18,8 +18,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/integration/hub/inbound/unreadable.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::odbc {
 

@@ -12,7 +12,7 @@
 #include "actors/adapters/odbc/poll_position.hpp"
 #include "actors/adapters/odbc/polled_table.hpp"
 #include "runtime/base/checksum.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::odbc {
 

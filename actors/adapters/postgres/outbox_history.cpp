@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/integration/position_extension.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::postgres {
 

@@ -23,7 +23,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters::postgres {

@@ -17,9 +17,7 @@
 #include "actors/adapters/postgres/statements.hpp"
 #include "actors/adapters/postgres/table_checks.hpp"
 #include "actors/adapters/sql/documents.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 
@@ -57,11 +55,7 @@ Result<std::vector<SetupCheck>> check_tables(Connection& connection,
 
 // An Effect is one outbound operation. The adapter delivers it by inserting a row into an inbox
 // table.
-class PostgresAdapter final : public Adapter,
-                              public FindsKeys,
-                              public ChecksSetup,
-                              public integration::TestsAccess,
-                              public integration::KeepsTruncated {
+class PostgresAdapter final : public ExtendedAdapter {
  public:
   PostgresAdapter(std::string name, PostgresSettings settings)
       : name_{std::move(name)},

@@ -105,7 +105,7 @@ Result<PostgresSettings> read_settings(const integration::AdapterContext& contex
       sql::take_duration(from, "late_after", 60 * second, second, 86'400 * second);
   settings.consumed = consumed_of(from.choice("consumed", "mark", {"mark", "delete", "keep"}));
   for (Settings& table : from.tables("outbox")) settings.outboxes.push_back(read_outbox(table));
-  const integration::ZonePtr zone = sql::take_zone(from);
+  const ZonePtr zone = sql::take_zone(from);
   for (Settings& table : from.tables("inbox"))
     settings.inboxes.emplace_back(read_inbox(table)).zone = zone;
   settings.observe = take_texts(from, "observe");

@@ -44,7 +44,7 @@ struct InboxTable {
   // Further columns, each with the JSON pointer to its value in the document.
   std::vector<std::pair<std::string, std::string>> columns;
   // The time zone of the columns that have none, or null if it is not declared.
-  integration::ZonePtr zone = {};
+  ZonePtr zone = {};
 };
 
 // Selects how the adapter treats an outbox row after the hub has acknowledged it. It sets the row's

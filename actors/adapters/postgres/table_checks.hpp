@@ -4,7 +4,7 @@
 #pragma once
 
 #include "actors/adapters/postgres/connection.hpp"
-#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::postgres {
 

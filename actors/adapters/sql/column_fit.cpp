@@ -179,7 +179,7 @@ struct ZonedText {
 };
 
 // Returns what the clocks of `zone` show at this time. Errors: `lacks_zone`.
-Result<ZonedText> shown_in(const integration::Zone* zone, const TimeParts& time) {
+Result<ZonedText> shown_in(const Zone* zone, const TimeParts& time) {
   if (zone == nullptr)
     return fail(lacks_zone,
                 "may drop the offset from UTC. Add the time zone of the database to [settings], as "
@@ -227,8 +227,7 @@ bool depends_on_date_style(std::string_view value) {
 
 // Checks a value for a date, time or timestamp column. The prefix "time " (with the space) matches
 // only the types for a time of day.
-Result<std::string> exact_moment(const ColumnType& type, std::string_view value,
-                                 const integration::Zone* zone) {
+Result<std::string> exact_moment(const ColumnType& type, std::string_view value, const Zone* zone) {
   if (!type.name.starts_with("time ") && depends_on_date_style(value))
     return fail(Errc::invalid_argument,
                 "would guess the order of day, month and year. Convert the field to an ISO date "
@@ -255,7 +254,7 @@ Result<std::string> exact_moment(const ColumnType& type, std::string_view value,
 }  // namespace
 
 Result<std::string> exact_text(std::string_view type_text, std::string_view value,
-                               const integration::Zone* zone) {
+                               const Zone* zone) {
   constexpr std::array numbers{"smallint", "integer", "bigint",          "numeric",
                                "money",    "real",    "double precision"};
   constexpr std::array moments{"date", "timestamp without time zone", "timestamp with time zone",
@@ -268,7 +267,7 @@ Result<std::string> exact_text(std::string_view type_text, std::string_view valu
   return std::string{value};
 }
 
-Result<std::string> untyped_text(std::string_view value, const integration::Zone* zone) {
+Result<std::string> untyped_text(std::string_view value, const Zone* zone) {
   const auto time = time_parts_of(value);
   if (!time || !time->ends_as_rfc3339 || !time->is_time_of_day()) return std::string{value};
   TRY_ASSIGN(const ZonedText shown, shown_in(zone, *time));

@@ -24,11 +24,11 @@ inline constexpr Errc lacks_zone = Errc::precondition_failed;
 // Errors: invalid_argument, and `lacks_zone`. The message completes a sentence that starts with the
 // type's name, for example "would round the value".
 Result<std::string> exact_text(std::string_view type, std::string_view value,
-                               const integration::Zone* zone = nullptr);
+                               const Zone* zone = nullptr);
 
 // Returns the text to send for a parameter whose type is unknown. A time with an offset becomes the
 // local time of `zone` with that zone's offset, which is right whether or not the database drops
 // the offset. Errors: `lacks_zone`.
-Result<std::string> untyped_text(std::string_view value, const integration::Zone* zone);
+Result<std::string> untyped_text(std::string_view value, const Zone* zone);
 
 }  // namespace mainstay::adapters::sql

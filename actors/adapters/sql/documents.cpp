@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/common/settings.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::sql {
 
@@ -14,9 +14,9 @@ constexpr std::size_t shown_bytes_max = 60;
 
 }  // namespace
 
-integration::ZonePtr take_zone(Settings& from) {
+ZonePtr take_zone(Settings& from) {
   if (!from.has("zone")) return nullptr;
-  auto zone = integration::find_zone(from.text("zone", ""));
+  auto zone = find_zone(from.text("zone", ""));
   if (!zone) from.wrong("zone", zone.error().message);
   return zone.value_or(nullptr);
 }
@@ -29,8 +29,8 @@ std::optional<std::string> value_at(const json::Value& document, std::string_vie
 }
 
 Result<std::string> exact_value(std::string_view target, std::string_view type,
-                                std::string_view field, std::string_view value,
-                                const integration::Zone* zone, std::string_view declared) {
+                                std::string_view field, std::string_view value, const Zone* zone,
+                                std::string_view declared) {
   auto exact = type.empty() ? untyped_text(value, zone) : exact_text(type, value, zone);
   if (exact) return exact;
   if (declared.empty()) declared = type.empty() ? "(unknown)" : type;

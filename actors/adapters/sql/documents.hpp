@@ -17,7 +17,7 @@ class Settings;
 namespace mainstay::adapters::sql {
 
 // Reads the setting `zone`. Returns null if it is not set.
-integration::ZonePtr take_zone(Settings& from);
+ZonePtr take_zone(Settings& from);
 
 // Returns the text to store in a column for the field at `pointer`. Returns nothing, which means
 // SQL NULL, if the field is missing or null.
@@ -27,8 +27,8 @@ std::optional<std::string> value_at(const json::Value& document, std::string_vie
 // of table b") and the field. `declared` is the database's own name for the type, if that differs
 // from `type`. An empty `type` selects untyped_text().
 Result<std::string> exact_value(std::string_view target, std::string_view type,
-                                std::string_view field, std::string_view value,
-                                const integration::Zone* zone, std::string_view declared = {});
+                                std::string_view field, std::string_view value, const Zone* zone,
+                                std::string_view declared = {});
 
 // Returns the result of an operation whose values cannot be written. It is held if it only lacks
 // the setting `zone`, and refused otherwise.

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/base/time_parts.hpp"
+#include "runtime/base/time_text.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -86,7 +86,7 @@ std::set<std::string> readings_of(std::string written) {
   const auto add = [&](std::string year, const std::string& month, const std::string& day) {
     if (slashes && year.size() == 2) year.insert(0, "20");
     const std::string iso = fmt::format("{}-{:0>2}-{:0>2}", year, month, day);
-    if (year.size() == 4 && iso.size() == 10 && time_parts_of(iso + written.substr(head.size())))
+    if (year.size() == 4 && iso.size() == 10 && is_iso_time(iso + written.substr(head.size())))
       days.insert(iso);
   };
   const std::string a = head.substr(0, first), b = head.substr(first + 1, last - first - 1),

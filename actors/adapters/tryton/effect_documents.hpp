@@ -15,6 +15,9 @@
 
 namespace mainstay::adapters::tryton {
 
+// An operation that must wait for a setting names it in this field, instead of returning a receipt.
+inline constexpr const char* held_for_member = "held_for";
+
 // The maximum number of workflow transitions (such as draft to waiting) that one operation
 // attempts. More would indicate a cycle.
 inline constexpr std::size_t steps_max = 12;

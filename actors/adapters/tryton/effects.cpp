@@ -22,7 +22,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -76,9 +76,9 @@ EffectResult Effects::apply(const Effect& effect) {
     }
     return last;
   });
-  if (receipt && receipt->find(integration::missing_setting_member) != nullptr)
-    return integration::held_for({json::text_of(*receipt, integration::missing_setting_member),
-                                  text_at(*receipt, "/reason")});
+  if (receipt && receipt->find(held_for_member) != nullptr)
+    return integration::held_for(
+        {json::text_of(*receipt, held_for_member), text_at(*receipt, "/reason")});
   if (receipt) return EffectResult::done(std::move(*receipt));
   return EffectResult::failed(verdict_of(receipt.error().code), receipt.error().message);
 }

@@ -18,8 +18,7 @@
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -131,7 +130,7 @@ Effects::Receipt Effects::report_production(const Effect& effect) {
     const Id id = id_of(job.order);
     if (state == "running" && job.is_last_foreign && !options_.includes_foreign_output)
       return object(
-          {{integration::missing_setting_member, text("settings.foreign_output")},
+          {{held_for_member, text("settings.foreign_output")},
            {"reason", text("another user has posted output for this production order. If such "
                            "output is a part of the reported total, add foreign_output = "
                            "\"included\" to [settings]. Otherwise, post the report in the ERP")}});

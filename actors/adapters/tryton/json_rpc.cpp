@@ -6,11 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "actors/adapters/http/answers.hpp"
-#include "actors/adapters/http/gateways.hpp"
-#include "runtime/base/base64.hpp"
 #include "runtime/base/checksum.hpp"
-#include "runtime/base/http_date.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -160,10 +156,10 @@ Result<http::Reply> JsonRpc::post(std::string_view method, const json::Array& pa
                   .headers = {{"Content-Type", "application/json"}},
                   .body = Bytes{json::to_text(body)},
                   .repeatable = reading};
-  if (!session_.empty()) call.headers.emplace_back("Authorization", "Session " + session_);
+  if (!session_.empty()) call.headers.emplace_back("Authorization", session_);
   auto reply = transport_->send(options_.tls, options_.endpoint, call, options_.timeout);
   if (reply) {
-    server_time_ = parse_http_date(reply->headers.find("Date").value_or(""));
+    server_time_ = date_of(*reply);
     return reply;
   }
   Error error = std::move(reply).error();
@@ -175,7 +171,6 @@ Result<http::Reply> JsonRpc::post(std::string_view method, const json::Array& pa
 
 Result<Value> JsonRpc::attempt(std::string_view method, const json::Array& params, bool reading) {
   TRY_ASSIGN(http::Reply reply, post(method, params, reading));
-  // is_page() detects an HTML page, such as a proxy's error page.
   if (reply.status != 200 || is_page(reply.body)) return Failure{error_of_status(reply, reading)};
   const auto body = json::parse(reply.body);
   const Value* error = body && body->is(Type::object) ? body->find("error") : nullptr;
@@ -207,7 +202,7 @@ Result<void> JsonRpc::login() {
   if (std::from_chars(user_id.data(), user_id.data() + user_id.size(), user_id_).ec != std::errc{})
     return fail(Errc::corrupt,
                 "cannot log in, because the ERP's login response contains no valid user ID");
-  session_ = base64(options_.user + ":" + user_id + ":" + key);
+  session_ = authorization("Session", options_.user + ":" + user_id + ":" + key);
   TRY_ASSIGN(context_, attempt("model.res.user.get_preferences",
                                {Value::boolean(true), Value::object()}, true));
   if (!context_.is(Type::object))

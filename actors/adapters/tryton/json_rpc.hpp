@@ -23,11 +23,11 @@
 
 #include "actors/adapters/tryton/values.hpp"
 #include "actors/adapters/web/transport.hpp"
-#include "runtime/base/config/values.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/net/http/client.hpp"
+#include "runtime/net/http/call.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -128,7 +128,7 @@ class JsonRpc {
   const sys::Clock& clock_;
   std::unique_ptr<HttpTransport> transport_;
   std::optional<WallTime> server_time_;
-  std::string session_;  // The token for the Authorization header. Empty if there is no session.
+  std::string session_;  // The value of the Authorization header. Empty if there is no session.
   Id user_id_ = 0;
   // The user's preferences, as the server returned them at login.
   json::Value context_ = json::Value::object();

@@ -1,74 +1,98 @@
 #include "actors/adapters/tryton/position.hpp"
 
-#include "runtime/base/json_fields.hpp"
 #include "runtime/base/json_members.hpp"
 
 namespace mainstay::adapters::tryton {
 
+using json::Type;
 using json::Value;
 
 namespace {
 
-constexpr std::uint64_t position_version = 1;
+constexpr std::int64_t position_version = 1;
 // Limits the expansion of one ID range. The adapter never writes a range this large.
 constexpr Id range_ids_max = 100'000;
 
-// Stores a struct of two strings as an array.
-template <class Pair>
-Value text_pair_value(const Pair& pair) {
-  const auto& [first, second] = pair;
-  return list({text(first), text(second)});
+Id number_member(const Value& value, std::string_view name) {
+  const Value* found = json::find(value, name, Type::number);
+  return found == nullptr ? 0 : leading_number<Id>(found->text());
 }
 
-template <class Pair>
-bool read_text_pair(const Value& value, Pair& pair) {
-  pair = Pair{text_at(value, "/0"), text_at(value, "/1")};
-  return true;
+ModelPosition parse_model(const Value& value) {
+  ModelPosition model;
+  model.watermark = text_of(value, "watermark");
+  model.after = number_member(value, "after");
+  model.high = text_of(value, "high");
+  // The JSON object "seen" maps a row's ID to [version, modification time]. The object "swept" maps
+  // a block number to [hash, ID ranges].
+  if (const Value* seen = json::find(value, "seen", Type::object))
+    for (const auto& [id, of] : seen->members())
+      model.seen[leading_number<Id>(id)] = {text_at(of, "/0"), text_at(of, "/1")};
+  if (const Value* swept = json::find(value, "swept", Type::object))
+    for (const auto& [block, of] : swept->members())
+      model.swept[leading_number<Id>(block)] = {text_at(of, "/0"), text_at(of, "/1")};
+  return model;
 }
 
-constexpr json::Form<Seen> seen_form{text_pair_value<Seen>, read_text_pair<Seen>};
-constexpr json::Form<SweptBlock> swept_form{text_pair_value<SweptBlock>,
-                                            read_text_pair<SweptBlock>};
-
-void model_position_fields(json::Fields& f, ModelPosition& model) {
-  f("watermark", model.watermark);
-  f.optional("after", model.after);
-  f.optional("high", model.high);
-  f.optional("seen", model.seen, seen_form);
-  f.optional("swept", model.swept, swept_form);
+Value to_value(const ModelPosition& model) {
+  Value value = object({{"watermark", text(model.watermark)}});
+  if (model.after != 0) value.set("after", integer(model.after));
+  if (!model.high.empty()) value.set("high", text(model.high));
+  Value seen = Value::object();
+  for (const auto& [id, of] : model.seen)
+    seen.set(std::to_string(id), list({text(of.version), text(of.modified)}));
+  if (!model.seen.empty()) value.set("seen", std::move(seen));
+  Value swept = Value::object();
+  for (const auto& [block, of] : model.swept)
+    swept.set(std::to_string(block), list({text(of.hash), text(of.ranges)}));
+  if (!model.swept.empty()) value.set("swept", std::move(swept));
+  return value;
 }
 
-void sweep_position_fields(json::Fields& f, SweepPosition& sweep) {
-  f("model", sweep.model);
-  f("block", sweep.block);
-  f("skip", sweep.skip);
-  f("hash", sweep.hash);
-  f("due_ms", sweep.due_ms);
-  f.optional("rights", sweep.rights);
-}
-
-void position_fields(json::Fields& f, Position& position) {
-  f.write_only("version", position_version);
-  f("turn", position.turn);
-  f("models", position.models, model_position_fields);
-  f("sweep", position.sweep, sweep_position_fields);
-  f.optional("rights", position.rights);
+Value to_value(const SweepPosition& sweep) {
+  Value value = object({{"model", text(sweep.model)},
+                        {"block", integer(sweep.block)},
+                        {"skip", integer(static_cast<std::int64_t>(sweep.skip))},
+                        {"hash", text(sweep.hash)},
+                        {"due_ms", integer(static_cast<std::int64_t>(sweep.due_ms))}});
+  if (!sweep.rights.empty()) value.set("rights", text(sweep.rights));
+  return value;
 }
 
 }  // namespace
 
 Result<Position> parse_position(const std::string& text) {
-  if (text.empty()) return Position{};
+  Position position;
+  if (text.empty()) return position;
   TRY_ASSIGN(const Value value, json::parse(text));
-  if (json::number_at(value, "version") != position_version)
+  if (number_member(value, "version") != position_version)
     return fail(Errc::invalid_argument,
                 "cannot resume reading, because the saved read position is damaged or was written "
                 "by a different kind of adapter");
-  return json::read<Position>(value, position_fields);
+  position.turn = static_cast<std::size_t>(number_member(value, "turn"));
+  if (const Value* models = json::find(value, "models", Type::object))
+    for (const auto& [name, of] : models->members()) position.models[name] = parse_model(of);
+  position.rights = text_of(value, "rights");
+  if (const Value* sweep = json::find(value, "sweep", Type::object)) {
+    position.sweep.model = text_of(*sweep, "model");
+    position.sweep.block = number_member(*sweep, "block");
+    position.sweep.skip = static_cast<std::size_t>(number_member(*sweep, "skip"));
+    position.sweep.hash = text_of(*sweep, "hash");
+    position.sweep.due_ms = static_cast<std::uint64_t>(number_member(*sweep, "due_ms"));
+    position.sweep.rights = text_of(*sweep, "rights");
+  }
+  return position;
 }
 
 std::string to_text(const Position& position) {
-  return json::to_text(json::write(position, position_fields));
+  Value models = Value::object();
+  for (const auto& [name, model] : position.models) models.set(name, to_value(model));
+  Value value = object({{"version", integer(position_version)},
+                        {"turn", integer(static_cast<std::int64_t>(position.turn))},
+                        {"models", std::move(models)},
+                        {"sweep", to_value(position.sweep)}});
+  if (!position.rights.empty()) value.set("rights", text(position.rights));
+  return json::to_text(value);
 }
 
 std::string to_ranges(const Ids& sorted) {

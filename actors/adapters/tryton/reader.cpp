@@ -22,7 +22,6 @@
 
 #include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/tryton/row_messages.hpp"
-#include "runtime/base/ascii.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
 
@@ -79,11 +78,15 @@ double written_at(const std::string& version) {
   return std::strtod(version.c_str(), nullptr);
 }
 
+bool is_id_bound(std::string_view bound) {
+  return bound.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
 // Adds a bound to a search filter. An integer such as "1000" limits the ID, and a date such as
 // "2026-01-01" limits the creation time.
 Result<void> add_bound(Value& domain, std::string_view bound, std::string_view comparison) {
   if (bound.empty()) return {};
-  if (is_whole_number(bound) && bound.size() <= std::numeric_limits<Id>::digits10) {
+  if (is_id_bound(bound) && bound.size() <= std::numeric_limits<Id>::digits10) {
     domain.items().push_back(
         clause("id", comparison, Value::number(std::stoll(std::string{bound}))));
     return {};
@@ -421,7 +424,7 @@ Result<Page> Reader::backfill(const Range& range, const std::string& position,
   add_states(*model, domain);
   TRY(add_bound(domain, range.from, ">="));
   // An ID as the upper bound is inclusive, and a date is exclusive.
-  TRY(add_bound(domain, range.to, is_whole_number(range.to) ? "<=" : "<"));
+  TRY(add_bound(domain, range.to, is_id_bound(range.to) ? "<=" : "<"));
   if (!position.empty()) TRY(add_bound(domain, position, ">"));
   const std::size_t limit = std::min(messages_max, options_.page_rows);
   TRY_ASSIGN(const json::Array rows,

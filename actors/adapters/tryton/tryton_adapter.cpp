@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <system_error>
 
 #include "actors/adapters/common/settings.hpp"
-#include "runtime/base/limits.hpp"
-#include "runtime/sys/file.hpp"
+#include "actors/adapters/web/transport.hpp"
 
 namespace mainstay::adapters {
 
@@ -20,11 +20,13 @@ constexpr std::size_t password_bytes_max = 1'024;
 
 // Returns the first line of a file. Errors: not_found.
 Result<std::string> read_password(const std::filesystem::path& path) {
-  const std::string text = sys::read_text_file(path, limits::mib).value_or("");
-  std::string line = text.substr(0, text.find_first_of("\r\n"));
-  if (text.empty() || line.size() > password_bytes_max)
-    return fail(Errc::not_found, "cannot read a password from " + path.string());
-  return line;
+  std::error_code ignored;
+  if (const auto text = read_secret(path.string());
+      text && !std::filesystem::is_empty(path, ignored)) {
+    std::string line = text->substr(0, text->find_first_of("\r\n"));
+    if (line.size() <= password_bytes_max) return line;
+  }
+  return fail(Errc::not_found, "cannot read a password from " + path.string());
 }
 
 void take_connection(Settings& settings, const AdapterContext& context, TrytonOptions& options) {
@@ -181,6 +183,30 @@ Result<std::unique_ptr<integration::Adapter>> make_tryton_adapter(const AdapterC
   options.effects.includes_foreign_output = declares("foreign_output", "included");
   TRY(settings.done());
   return std::make_unique<TrytonAdapter>(sys::system_clock(), std::move(options));
+}
+
+integration::Capabilities describe_tryton_adapter(const Value& settings) {
+  integration::Capabilities can;
+  can.polls = true;
+  can.other_messages.reading = integration::Reading::scans;
+  can.other_messages.can_be_sampled = true;
+  // The adapter would start a draft, and cannot detect that its release was revoked.
+  can.operations["production_report"].starts_planned_order = true;
+  can.tests_access = true;
+  can.address_settings = {"url"};
+  can.secrets.emplace();
+  can.event_settings = [settings](const integration::AdapterUse& use) {
+    std::vector<integration::EventSetting> found;
+    const auto add = [&](const std::string& name, const char* event, bool may_occur) {
+      const bool is_declared = settings.find(name) != nullptr;
+      if (is_declared || may_occur) found.push_back({"settings." + name, event, is_declared});
+    };
+    add("vanished", "the ERP stops returning a row", use.has_source);
+    add("foreign_output", "another user has posted output of a reported order",
+        use.operation_types.contains("production_report"));
+    return found;
+  };
+  return can;
 }
 
 }  // namespace mainstay::adapters

@@ -10,9 +10,8 @@
 #include "actors/adapters/tryton/effects.hpp"
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/reader.hpp"
-#include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
+#include "runtime/integration/capabilities.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -28,9 +27,7 @@ struct TrytonOptions {
   bool vanished_is_deleted = false;
 };
 
-class TrytonAdapter final : public integration::Adapter,
-                            public integration::HoldsMessages,
-                            public integration::TestsAccess {
+class TrytonAdapter final : public integration::ExtendedAdapter {
  public:
   // `clock` must outlive this.
   TrytonAdapter(const sys::Clock& clock, TrytonOptions options);
@@ -60,5 +57,6 @@ class TrytonAdapter final : public integration::Adapter,
 
 Result<std::unique_ptr<integration::Adapter>> make_tryton_adapter(
     const integration::AdapterContext& context);
+integration::Capabilities describe_tryton_adapter(const json::Value& settings);
 
 }  // namespace mainstay::adapters

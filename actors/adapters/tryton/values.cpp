@@ -7,7 +7,6 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/integration/mapping/exact.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -208,13 +207,6 @@ Ids ids_at(const Value& row, std::string_view name) {
 
 bool is_true(const Value& value) {
   return value.is(Type::boolean) && value.as_boolean();
-}
-
-Result<Decimal> rounded(std::string_view number, unsigned digits) {
-  TRY_ASSIGN(const std::string exact,
-             integration::decimal_text(
-                 number, {.scale = digits, .rounding = integration::Rounding::half_even}));
-  return Decimal::parse(exact);
 }
 
 Result<void> round_quantities(Value& row) {

@@ -59,9 +59,6 @@ Id id_at(const json::Value& row, std::string_view name);
 Ids ids_at(const json::Value& row, std::string_view name);
 bool is_true(const json::Value& value);
 
-// Rounds a floating-point quantity to the decimal places of its unit. For example,
-// 0.30000000000000004 becomes 0.3.
-Result<Decimal> rounded(std::string_view number, unsigned digits);
 // Applies rounded() to each quantity in the row and its child rows, provided that the unit's
 // decimal places were read too.
 Result<void> round_quantities(json::Value& row);

@@ -4,6 +4,8 @@
 #include <cstdlib>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/base64.hpp"
+#include "runtime/base/config/values.hpp"
 #include "runtime/base/hex.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/net/http/gzip.hpp"
@@ -99,6 +101,10 @@ Result<http::Reply> unpacked(http::Reply reply, const std::string& server) {
 bool has_control_character(std::string_view value) {
   return std::ranges::any_of(value,
                              [](unsigned char c) { return (c < 0x20 && c != '\t') || c == 0x7F; });
+}
+
+std::string authorization(std::string_view scheme, std::string_view credentials) {
+  return std::string{scheme} + " " + base64(credentials);
 }
 
 std::string valid_target(std::string_view target) {

@@ -3,11 +3,15 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/adapters/common/settings.hpp"
-#include "runtime/net/http/client.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/base/result.hpp"
+#include "runtime/base/time.hpp"
+#include "runtime/net/http/call.hpp"
 
 namespace mainstay::remote {
 class CurlHandle;
@@ -55,9 +59,25 @@ std::string take_file(Settings& settings, const std::string& directory, std::str
 // Returns the password or token in a file, without a byte order mark or final line break.
 Result<std::string> read_secret(const std::string& file);
 
+// Returns the value of an Authorization header whose credentials are sent in Base64, such as
+// authorization("Basic", "user:password").
+std::string authorization(std::string_view scheme, std::string_view credentials);
+
 // Percent-encodes the characters that are not allowed in a request target, such as spaces, double
 // quotes, brackets and non-ASCII text. Existing percent-encoding is kept.
 std::string valid_target(std::string_view target);
+
+// Returns whether a body is an HTML page, such as a proxy's error page or a login form.
+bool is_page(std::string_view body);
+
+bool is_redirect(const http::Reply& reply);
+
+// Returns a text such as "status 404". For a redirect, it adds the target but omits the query,
+// which may contain a token.
+std::string status_text(const http::Reply& reply);
+
+// Returns the time in the response's Date header, which comes from the server's clock.
+std::optional<WallTime> date_of(const http::Reply& reply);
 
 class HttpTransport {
  public:

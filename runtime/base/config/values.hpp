@@ -27,12 +27,6 @@ enum class Kind {
 };
 std::string_view to_string(Kind kind);
 
-struct Endpoint {
-  std::string host;  // An IPv6 address is stored without brackets.
-  std::uint16_t port = 0;
-
-  bool operator==(const Endpoint&) const = default;
-};
 // Returns "host:port", with brackets around an IPv6 host.
 std::string to_string(const Endpoint& endpoint);
 

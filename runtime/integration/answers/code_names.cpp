@@ -72,7 +72,7 @@ const std::string& CodeNames::name_of(const record::StateReader& view, Collectio
     if (key.size() > limits::record_key_bytes_max) continue;
     const auto record = view.find_record(collection.name, key);
     if (!record || record->tombstone) continue;
-    const std::string given = Raw{record->value.view()}[collection.field].text();
+    const std::string given = json::Raw{record->value.view()}[collection.field].text();
     if (name.empty()) name = given;
     // Two external systems can use the same code for different parties. The name is then ambiguous,
     // so none is returned.

@@ -17,7 +17,7 @@ Result<CutOff> cut_off_of(const std::string& at, const std::string& zone) {
                                             "' depends on the time zone. Set "
                                             "'zone' to the plant's zone, such as Asia/Shanghai");
   CutOff cut_off;
-  TRY_ASSIGN(cut_off.zone, integration::find_zone(zone.empty() ? time->zone : zone));
+  TRY_ASSIGN(cut_off.zone, find_zone(zone.empty() ? time->zone : zone));
   // A date, or a month that was completed above, has only its two hyphens as separators.
   const bool is_date = time->separators.size() == 2;
   if (is_month)

@@ -10,8 +10,8 @@
 namespace mainstay::answers {
 
 struct CutOff {
-  Millis until{};             // The exclusive end of the period, as Unix time.
-  integration::ZonePtr zone;  // The time zone for times that have no UTC offset.
+  Millis until{};  // The exclusive end of the period, as Unix time.
+  ZonePtr zone;    // The time zone for times that have no UTC offset.
 
   // Returns the Unix time of `time`, using `zone` if it has no UTC offset.
   Millis moment_of(const TimeParts& time) const {

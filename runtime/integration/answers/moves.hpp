@@ -21,6 +21,8 @@
 
 namespace mainstay::answers {
 
+using json::Raw;
+
 // These sums ignore an overflow, because a query reports it when it adds up its totals.
 inline Decimal sum_of(const Decimal& one, const Decimal& other) {
   return one.plus(other).value_or(one);

@@ -300,7 +300,7 @@ Result<QuestionPtr> ask_stock(Asker asker, StockQuery query) {
   if (!query.at.empty()) {
     TRY_ASSIGN(cut_off, cut_off_of(query.at, query.zone));
   } else if (!query.zone.empty()) {
-    TRY(integration::find_zone(query.zone));
+    TRY(find_zone(query.zone));
   }
   return QuestionPtr{
       std::make_shared<Stock>(std::move(asker), std::move(query), std::move(cut_off))};

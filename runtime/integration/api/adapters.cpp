@@ -3,10 +3,11 @@
 //
 // The routes do not contact the adapter. They read and write the hub's replicated collections.
 // integration::AdapterHealth summarizes an adapter's state from these. change_rows() computes a
-// write from current data, commits it and records it in the audit log. need_flows() checks the
-// token's access to the hub's collections, and a PlannedChange is the response to a dry run.
+// write from current data, commits it and records it in the audit log. need_collections() checks
+// the token's access to the hub's collections, and a PlannedChange is the response to a dry run.
+#include <fmt/format.h>
+
 #include "runtime/api/body.hpp"
-#include "runtime/api/purge.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/steering.hpp"
@@ -135,7 +136,7 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   });
   value.set("positions", std::move(positions));
   value.set("paths", paths_value(health));
-  integration::AdapterTraffic traffic = open_traffic(view, adapter, *context.letters);
+  integration::AdapterTraffic traffic = open_traffic(view, adapter, hub_state(context).letters);
   const bool complete = !counted || count_finished(view, adapter, traffic);
   value.set("in", traffic_value(traffic.in, counted));
   value.set("out", traffic_value(traffic.out, counted));
@@ -155,7 +156,7 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
 // Returns true if the caller may see an adapter's notices. Notices require the same permission as
 // dead letters, because both can name records of any collection.
 bool sees_notices(const Call& call) {
-  return need_flows(call.principal, {hub::letters}).has_value();
+  return need_collections(call.principal, {hub::letters}).has_value();
 }
 
 void list_adapters(const CallPtr& call) {
@@ -184,6 +185,30 @@ void show_adapter(const CallPtr& call) {
 }
 
 // --- Commands ---
+
+// Warns if the adapter has outbound operations ("effects") that still wait to be sent. Counting
+// stops at a limit.
+void warn_about_queue(const record::StateReader& view, const std::string& adapter,
+                      PlannedChange& plan) {
+  constexpr std::uint64_t limit = integration::counted_operations_max;
+  std::uint64_t count = 0;
+  integration::scan_open(view, integration::hub::effects, adapter,
+                         [&count](std::string_view, const json::Value&, const record::Record&) {
+                           return ++count <= limit;
+                         });
+  if (count == 0) return;
+  if (count > limit) {
+    plan.warnings.push_back(
+        {"many_pending_operations",
+         {{"count", json::Value::number(limit)}},
+         fmt::format("more than {} outbound operations are waiting to be sent", limit)});
+    return;
+  }
+  plan.warnings.push_back({"pending_operations",
+                           {{"count", json::Value::number(count)}},
+                           fmt::format("{} outbound {} waiting to be sent", count,
+                                       count == 1 ? "operation is" : "operations are")});
+}
 
 // A parsed command for an adapter. `command` is its stored name, and `what` is its description in
 // the audit log. The parsers below first leave `adapter` empty, as in {"", "sweep", "sweep"}, and
@@ -295,10 +320,10 @@ void ask_command(const CallPtr& call) {
   std::string wrong_at;
   const auto asked = [&]() -> Result<Asked> {
     TRY(has_plan ? check_query(call->request, {"dry_run"}) : check_query(call->request, {}));
-    TRY(need_flows(call->principal, {hub::commands}));
+    TRY(need_collections(call->principal, {hub::commands}));
     // A dry run of a repair lists discrepancies, so the caller must be allowed to read them.
     TRY_ASSIGN(const bool is_plan, asks_for_plan(call->request));
-    if (is_plan) TRY(need_flows(call->principal, {hub::discrepancies}));
+    if (is_plan) TRY(need_collections(call->principal, {hub::discrepancies}));
     return asked_of(*call, wrong_at);
   }();
   if (!asked) return call->refuse(asked.error(), {}, wrong_at);
@@ -336,7 +361,7 @@ void trust_adapter(const CallPtr& call) {
   const auto name = [&]() -> Result<std::string> {
     TRY(check_query(call->request, {"dry_run"}));
     TRY(check_no_members(call->request, wrong_at));
-    TRY(need_flows(call->principal, {hub::commands}));
+    TRY(need_collections(call->principal, {hub::commands}));
     return placed_name_of(call->request, placement::adapters);
   }();
   if (!name) return call->refuse(name.error(), {}, wrong_at);
@@ -365,10 +390,12 @@ void trust_adapter(const CallPtr& call) {
 void add_adapter_routes(Routes& routes) {
   routes.add(Method::get, "/v1/adapters", list_adapters);
   routes.add(Method::get, "/v1/adapters/{adapter}", show_adapter);
-  routes.add(Method::post, "/v1/adapters/{adapter}/pause",
-             [](const CallPtr& call) { set_paused(call, placement::adapters, true); });
-  routes.add(Method::post, "/v1/adapters/{adapter}/resume",
-             [](const CallPtr& call) { set_paused(call, placement::adapters, false); });
+  routes.add(Method::post, "/v1/adapters/{adapter}/pause", [](const CallPtr& call) {
+    set_paused(call, placement::adapters, true, warn_about_queue);
+  });
+  routes.add(Method::post, "/v1/adapters/{adapter}/resume", [](const CallPtr& call) {
+    set_paused(call, placement::adapters, false, warn_about_queue);
+  });
   routes.add(Method::post, "/v1/adapters/{adapter}/move",
              [](const CallPtr& call) { move_placed(call, placement::adapters); });
   routes.add(Method::post, "/v1/adapters/{adapter}/forget",

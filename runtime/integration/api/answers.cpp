@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/answers/questions.hpp"
+#include "runtime/integration/api/flows.hpp"
+#include "runtime/integration/api/questions.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
@@ -53,6 +54,7 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
   query.ledger = text_parameter(request, "ledger", "stock_moves");
   TRY(record::check_collection_name(query.ledger));
   TRY(call.principal.need_collection(query.ledger));
+  TRY(collection_in(*call.context, view, query.ledger));
   TRY_ASSIGN(query.declaration, ledger_in(view, query.ledger));
   for (const char* name : {"item", "lot", "location", "unit"})
     if (const std::string* value = request.parameter(name))
@@ -82,7 +84,7 @@ Result<QuestionPtr> pose_orders(const Call& call, const record::StateReader& vie
       request, {"customer", "open", "progress", "status", "item", "from", "to", "key", "overdue",
                 "today", "count", "limit", "after", "names", "format", "level"}));
   TRY(call.principal.need_collection("orders"));
-  TRY(collection_in(view, "orders"));
+  TRY(collection_in(*call.context, view, "orders"));
   answers::OrderQuery query;
   query.customer = text_parameter(request, "customer");
   query.item = text_parameter(request, "item");

@@ -22,9 +22,9 @@ constexpr std::size_t sample_name_bytes_max = 240;
 
 Result<std::string> defined_adapter_of(const Call& call, const integration::Definitions& loaded) {
   TRY(check_query(call.request, {}));
-  TRY(need_flows(call.principal, {integration::hub::adapters}));
+  TRY(need_collections(call.principal, {integration::hub::adapters}));
   TRY_ASSIGN(std::string name, placed_name_of(call.request, placement::adapters));
-  const ApiOptions& options = call.context->options;
+  const HubOptions& options = hub_state(*call.context).options;
   if (options.show_definition && options.test_sample &&
       integration::definition_named(loaded, name) != nullptr)
     return name;
@@ -36,7 +36,7 @@ void show_definition(const CallPtr& call) {
   const auto loaded = adapter_definitions(*call->context);
   const auto name = defined_adapter_of(*call, *loaded);
   if (!name) return call->refuse(name.error());
-  Value shown = call->context->options.show_definition(*name);
+  Value shown = hub_state(*call->context).options.show_definition(*name);
   shown.set("node", Value::number(call->backend().cluster().self.value));
   // If the definition's files currently have an error, the node shows the last valid definition and
   // marks it as outdated.
@@ -93,7 +93,8 @@ void test_sample(const CallPtr& call) {
   std::string wrong_at;
   auto sample = sample_of(*call, wrong_at);
   if (!sample) return call->refuse(sample.error(), {}, wrong_at);
-  call->context->options.test_sample(*std::move(sample), [call](const Result<Value>& result) {
+  const HubOptions& options = hub_state(*call->context).options;
+  options.test_sample(*std::move(sample), [call](const Result<Value>& result) {
     if (!result) return call->refuse(result.error());
     // An error can quote bytes of the file that are not UTF-8.
     call->answer(http::json_response(200, well_formed(json::to_text(*result))));

@@ -54,7 +54,7 @@ Value adapter_flow_value(const integration::AdapterFlow& flow, Millis window) {
 }
 
 void show_flow_picture(const CallPtr& call) {
-  const auto need = level_of_flow_read(*call, {hub::adapters});
+  const auto need = level_of_row_read(*call, {hub::adapters});
   if (!need) return call->refuse(need.error());
   read(call, *need, [context = call->context](const record::StateReader& view) {
     const auto definitions = adapter_definitions(*context);
@@ -79,7 +79,7 @@ struct OutboundListRequest {
 
 Result<OutboundListRequest> outbound_list_request_of(const Call& call) {
   TRY_ASSIGN(const ListRequest page, plain_list_of(call.request));
-  TRY(need_flows(call.principal, {hub::effects}));
+  TRY(need_collections(call.principal, {hub::effects}));
   TRY_ASSIGN(const std::string adapter, placed_name_of(call.request, placement::adapters));
   return OutboundListRequest{adapter, page, page.need};
 }

@@ -8,11 +8,11 @@
 #include "runtime/api/times.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/api/flows.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/integration/position_extension.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -41,7 +41,7 @@ Value position_document(const record::StateReader& view, const std::string& adap
 
 Result<integration::CommandRow> position_request_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY(need_flows(call.principal, {hub::commands}));
+  TRY(need_collections(call.principal, {hub::commands}));
   integration::CommandRow row;
   TRY_ASSIGN(row.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const Value body, body_of(call.request));

@@ -20,7 +20,7 @@ namespace hub = integration::hub;
 Result<integration::CommandRow> remap_request_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   // The findings are in `hub-states`, and show the values of records.
-  TRY(need_flows(call.principal, {hub::commands, hub::states}));
+  TRY(need_collections(call.principal, {hub::commands, hub::states}));
   integration::CommandRow row;
   TRY_ASSIGN(row.adapter, placed_name_of(call.request, placement::adapters));
   row.command = integration::remap_command;

@@ -23,7 +23,7 @@ Result<std::string> item_key_of(const Call& call) {
 void show_item_factors(const CallPtr& call) {
   const auto key = item_key_of(*call);
   if (!key) return call->refuse(key.error());
-  const auto need = level_of_flow_read(*call, {});
+  const auto need = level_of_row_read(*call, {});
   if (!need) return call->refuse(need.error());
   read(call, *need, [key = *key](const record::StateReader& view) -> Result<http::Response> {
     const integration::ItemFactors factors = integration::read_factors(view, key);

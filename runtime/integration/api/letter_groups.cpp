@@ -43,7 +43,7 @@ struct GroupListRequest {
 
 Result<GroupListRequest> group_list_request_of(const Call& call) {
   TRY(check_query(call.request, {"adapter", "after", "limit", "level"}));
-  TRY(need_flows(call.principal, {hub::letters}));
+  TRY(need_collections(call.principal, {hub::letters}));
   TRY_ASSIGN(const std::string adapter, key_parameter(call.request, "adapter"));
   TRY_ASSIGN(const ListRequest page, list_request_of(call.request));
   return GroupListRequest{adapter, page, page.need};
@@ -77,7 +77,7 @@ Result<http::Response> letter_groups_page(const Context& context, const record::
   std::size_t total = 0;
   for (const auto& [adapter, health] : adapter_health_in(context, view)) {
     if (!asked.adapter.empty() && adapter != asked.adapter) continue;
-    const auto letters = context.letter_index->open_letters(view, adapter);
+    const auto letters = hub_state(context).letter_index.open_letters(view, adapter);
     total += letters.size();
     for (const LetterGroup& group : integration::group_letters(adapter, letters))
       groups.emplace(cursor_of(group), group);
@@ -117,7 +117,7 @@ struct GroupRequest {
 
 Result<GroupRequest> group_request_of(const Call& call, bool is_replay, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
-  TRY(need_flows(call.principal, {hub::letters}));
+  TRY(need_collections(call.principal, {hub::letters}));
   GroupRequest asked;
   asked.is_replay = is_replay;
   asked.group = call.request.captures.at(1);
@@ -145,7 +145,7 @@ struct GroupSelection {
 GroupSelection select_group(const Context& context, const record::StateReader& view,
                             const GroupRequest& asked) {
   GroupSelection selection;
-  for (const auto& letter : context.letter_index->open_letters(view, asked.adapter)) {
+  for (const auto& letter : hub_state(context).letter_index.open_letters(view, asked.adapter)) {
     if (letter->group != asked.group) continue;
     const auto stored = view.find_record(hub::letters, asked.adapter + "/" + letter->name);
     if (!stored || stored->revision > asked.revision) continue;
@@ -200,9 +200,6 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
 // and `next_` is the index of the first that is not done. finish() responds when all are done or
 // the time is up, and tells how many remain. A retry of the request is safe, because each changed
 // dead letter is newer than the request's revision and is skipped.
-//
-// The work is not delegated to the adapter as a command, because an adapter of release 0.5 would
-// ignore the group and replay every dead letter.
 class GroupChange : public std::enable_shared_from_this<GroupChange> {
  public:
   GroupChange(CallPtr call, GroupRequest asked)

@@ -69,7 +69,7 @@ Result<LetterList> letter_list_of(const Call& call) {
   const Request& request = call.request;
   TRY(check_query(request, {"state", "direction", "class", "type", "subject", "trace", "since",
                             "until", "group", "q", "after", "limit", "level"}));
-  TRY(need_flows(call.principal, {hub::letters}));
+  TRY(need_collections(call.principal, {hub::letters}));
   LetterList list;
   TRY_ASSIGN(list.adapter, placed_name_of(request, placement::adapters));
   TRY_ASSIGN(list.state,
@@ -110,7 +110,7 @@ Response group_members_page(const Context& context, const record::StateReader& v
                             const LetterList& list) {
   Page page{"letters", list.page.limit};
   std::string last;
-  for (const auto& letter : context.letter_index->open_letters(view, list.adapter)) {
+  for (const auto& letter : hub_state(context).letter_index.open_letters(view, list.adapter)) {
     if (letter->group != list.group || letter->name <= list.page.after) continue;
     if (!page.take_row()) break;
     last = letter->name;
@@ -137,7 +137,7 @@ void list_letters(const CallPtr& call) {
 }
 
 Result<LetterName> letter_of(const Call& call) {
-  TRY(need_flows(call.principal, {hub::letters}));
+  TRY(need_collections(call.principal, {hub::letters}));
   LetterName name;
   TRY_ASSIGN(name.adapter, placed_name_of(call.request, placement::adapters));
   name.letter = call.request.captures.at(1);
@@ -300,7 +300,7 @@ void edit_letter(const CallPtr& call) {
 Result<std::optional<integration::LetterEdit>> previewed_edit_of(const Call& call,
                                                                  std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY(need_flows(call.principal, {hub::effects}));
+  TRY(need_collections(call.principal, {hub::effects}));
   // check_no_members() succeeds if the body is absent or an empty object.
   if (std::string ignored; check_no_members(call.request, ignored))
     return std::optional<integration::LetterEdit>{};

@@ -13,7 +13,7 @@ namespace mainstay::api {
 namespace {
 
 void list_notices(const CallPtr& call) {
-  if (const auto allowed = need_flows(call->principal, {integration::hub::letters}); !allowed)
+  if (const auto allowed = need_collections(call->principal, {integration::hub::letters}); !allowed)
     return call->refuse(allowed.error());
   const auto list = placed_list_of(*call, placement::adapters);
   if (!list) return call->refuse(list.error());
@@ -44,7 +44,7 @@ struct Dismissal {
 
 Result<Dismissal> dismissal_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY(need_flows(call.principal, {integration::hub::adapters, integration::hub::letters}));
+  TRY(need_collections(call.principal, {integration::hub::adapters, integration::hub::letters}));
   Dismissal dismissal;
   TRY_ASSIGN(dismissal.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const json::Value body, body_of(call.request));

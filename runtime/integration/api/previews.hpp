@@ -1,5 +1,4 @@
 // The routes that preview the integration hub's reaction to a change, without changing anything.
-// Internal to runtime/api.
 #pragma once
 
 #include "runtime/api/context.hpp"

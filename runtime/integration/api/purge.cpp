@@ -11,7 +11,7 @@
 // A client requests each page of a purge twice. The first response contains the records, which the
 // client archives. The second request carries the SHA-256 digest of the archived data in the field
 // "archived", and the node deletes the page only if the digest still matches.
-#include "runtime/api/purge.hpp"
+#include "runtime/integration/hub/purge/purge.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -34,7 +34,6 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/purge/erase.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
-#include "runtime/integration/hub/purge/purge.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/net/tls/digest.hpp"
 #include "runtime/operations/region/status.hpp"
@@ -104,7 +103,7 @@ std::function<bool(const std::string&)> stock_locations_in(const record::StateRe
   answers::Locations locations;
   view.scan_records("locations", "", "",
                     [&locations](std::string_view, const record::Record& stored) {
-                      if (!stored.tombstone) locations.add(answers::Raw{stored.value.view()});
+                      if (!stored.tombstone) locations.add(json::Raw{stored.value.view()});
                       return true;
                     });
   return [locations = std::move(locations)](const std::string& code) {
@@ -140,7 +139,7 @@ Result<integration::PurgeSelection> purge_selection_of(const Call& call,
   }
   if (!members.has("where")) return selection;
   TRY_ASSIGN(const json::Array* filters, members.array("where", purge_filters_max));
-  answers::Filter where;
+  RecordFilter where;
   for (const Value& filter : *filters) {
     const std::string condition = filter.is(json::Type::string) ? filter.text() : "";
     const std::size_t equals = condition.find('=');
@@ -160,7 +159,7 @@ Result<integration::PurgeSelection> purge_selection_of(const Call& call,
 // it (OpenWork), so this function first lists all adapters that may run again.
 Result<integration::PurgePage> purge_page_in(const Call& call, const record::StateReader& view,
                                              const integration::PurgeSelection& selection) {
-  TRY(collection_in(view, selection.collection));
+  TRY(collection_in(*call.context, view, selection.collection));
   if (ledger_in(view, selection.collection))
     return fail(Errc::conflict, "cannot purge '" + selection.collection +
                                     "', because the entries of a ledger are permanent");
@@ -181,7 +180,7 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
     if (adapters.insert(name).second && health.kind.empty()) undefined.insert(name);
   }
   TRY_ASSIGN(const auto work, integration::OpenWork::read(view, *definitions, adapters, undefined));
-  return integration::plan_purge(view, work, selection, call.context->order_links.get());
+  return integration::plan_purge(view, work, selection, &hub_state(*call.context).order_links);
 }
 
 // Returns the response for one page of a purge. A "part" holds the page's records of one
@@ -206,7 +205,7 @@ Value purge_page_value(const integration::PurgePage& page, bool with_lines) {
 
 Result<void> serve_purge(const CallPtr& call, Members& members) {
   // The cache of links between orders is shared, and must be locked before the view is opened.
-  auto lock = call->context->order_links->lock();
+  auto lock = hub_state(*call->context).order_links.lock();
   TRY_ASSIGN(auto view, call->backend().view());
   TRY_ASSIGN(const auto selection, purge_selection_of(*call, *view, members));
   TRY_ASSIGN(const auto archived, members.optional_text("archived"));
@@ -365,7 +364,7 @@ Result<void> set_shrink_age(const CallPtr& call, Members& members) {
 }
 
 void change_shrink_age(const CallPtr& call) {
-  if (const auto allowed = need_flows(call->principal, {hub::commands}); !allowed)
+  if (const auto allowed = need_collections(call->principal, {hub::commands}); !allowed)
     return call->refuse(allowed.error());
   serve_purge_page<set_shrink_age>(call);
 }
@@ -379,21 +378,7 @@ void show_shrink_age(const CallPtr& call) {
 
 }  // namespace
 
-void commit_page(const CallPtr& call, record::Command command, const Value& page, const char* what,
-                 const std::string& target) {
-  const std::string body = json::to_text(page);
-  if (command.actions.empty()) return call->answer(http::json_response(200, body));
-  Write write;
-  write.command = std::move(command);
-  write.command.operation = call->backend().make_operation_id();
-  submit(
-      call, std::move(write),
-      [body](const record::Outcome&, const std::string&) { return http::json_response(200, body); },
-      audited(call, what, target));
-}
-
 void add_purge_routes(Routes& routes) {
-  add_actor_deletion_routes(routes);
   routes.add(http::Method::post, "/v1/collections/{collection}/purge",
              serve_purge_page<serve_purge>);
   routes.add(http::Method::post, "/v1/erase", serve_purge_page<serve_erase>);

@@ -30,7 +30,7 @@ struct FlowList {
 };
 
 Result<FlowList> flow_list_of(const Call& call, const char* collection) {
-  TRY(need_flows(call.principal, {collection}));
+  TRY(need_collections(call.principal, {collection}));
   FlowList list;
   TRY_ASSIGN(list.adapter, placed_name_of(call.request, placement::adapters));
   list.prefix = list.adapter + "/";
@@ -126,7 +126,7 @@ struct Explanation {
 
 Result<Explanation> explanation_of(const Call& call, bool is_explaining, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY(need_flows(call.principal, {hub::discrepancies}));
+  TRY(need_collections(call.principal, {hub::discrepancies}));
   Explanation explanation;
   TRY_ASSIGN(explanation.adapter, placed_name_of(call.request, placement::adapters));
   TRY_ASSIGN(const Value body, body_of(call.request));

@@ -20,7 +20,7 @@ namespace hub = integration::hub;
 
 Result<ReadNeed> trace_need_of(const Call& call) {
   TRY_ASSIGN(const ReadNeed need,
-             level_of_flow_read(call, {hub::inbox, hub::effects, hub::letters}));
+             level_of_row_read(call, {hub::inbox, hub::effects, hub::letters}));
   if (!call.request.captures.at(0).empty()) return need;
   return fail(Errc::invalid_argument,
               "the request does not say what to trace. Specify a key, such as an order number");
@@ -86,7 +86,7 @@ Value trace_step_value(const TraceStep& step) {
 }
 
 Result<Response> trace_summary_response(const Call& call, const record::StateReader& view) {
-  TRY(need_flows(call.principal, {hub::adapters}));
+  TRY(need_collections(call.principal, {hub::adapters}));
   const std::string& key = call.request.captures.at(0);
   const auto definitions = adapter_definitions(*call.context);
   const integration::TraceSummary summary = integration::summarize_trace(

@@ -8,6 +8,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
@@ -23,7 +24,7 @@ inline const record::IndexState* usable_index(const record::StateReader& view,
   });
   if (index == row.indexes.end()) return nullptr;
   // Only Mainstay writes the "hub-" collections, so their pointers are not checked.
-  if (collection.starts_with(hub_prefix)) return &*index;
+  if (collection.starts_with(record::hub_prefix)) return &*index;
   // `row` does not contain the pointers, so they are read from the collection's JSON declaration.
   const auto declared = view.find_record(record::system_collection::collections, collection);
   if (!declared) return nullptr;

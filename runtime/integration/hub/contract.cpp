@@ -10,7 +10,7 @@
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/mapping/rule.hpp"
 
 namespace mainstay::integration {
@@ -44,35 +44,8 @@ bool has_sequences(const ContractSubject& subject) {
   });
 }
 
-// Returns the table [settings.webhook] if the type arrives through a webhook whose requests have
-// no delivery ID, and otherwise null.
-const Value* webhook_without_delivery_id(const ContractSubject& subject) {
-  const AdapterDefinition& definition = subject.definition;
-  const Value* webhook = definition.settings.find("webhook");
-  if (definition.kind != "http" || webhook == nullptr) return nullptr;
-  // A webhook that takes the type from each request is assumed to bring the types without a poll.
-  const bool is_pushed =
-      text_of(*webhook, "type") == subject.type || poll_of(definition, subject.type) == nullptr;
-  // Each sender other than "plain" has a delivery ID or an event ID of its own.
-  const std::string sender = text_of(*webhook, "sender");
-  const bool has_delivery_id =
-      (!sender.empty() && sender != "plain") || !text_of(*webhook, "delivery_header").empty();
-  return is_pushed && !has_delivery_id ? webhook : nullptr;
-}
-
-// Returns the setting that the adapter lacks to tell each delivery from the others, or "". Without
-// it, the third of the states A, B, A is dropped as a duplicate of the first.
-std::string missing_delivery_identity(const ContractSubject& subject) {
-  const AdapterDefinition& definition = subject.definition;
-  if (definition.kind == "file" && text_of(definition.settings, "identity") != "content_and_time")
-    return "identity = \"content_and_time\" in [settings]";
-  if (definition.kind != "http") return "";
-  if (const Value* poll = poll_of(definition, subject.type)) {
-    const bool has_no_id = poll->find("id") != nullptr && text_of(*poll, "id").empty();
-    if (has_no_id) return "'id' in [[settings.poll]]";
-  }
-  if (webhook_without_delivery_id(subject) == nullptr) return "";
-  return "'delivery_header' in [settings.webhook]";
+const MessageCapabilities& capabilities_for(const ContractSubject& subject) {
+  return subject.definition.capabilities.message(subject.type);
 }
 
 // Returns false if the rule certainly produces no value at these steps of a JSON pointer. A rule
@@ -126,7 +99,9 @@ Contract::Newer read_newer(DefinitionTable& table, const ContractSubject& subjec
     return Contract::Newer::sequence;
   }
   if (word != "arrival") table.problem("newer", R"(expected "sequence" or "arrival")");
-  if (const std::string setting = missing_delivery_identity(subject); !setting.empty())
+  // Without an identity, the third of the states A, B, A is dropped as a duplicate of the first.
+  if (const std::string& setting = capabilities_for(subject).missing_delivery_identity;
+      !setting.empty())
     table.problem("newer", R"("arrival" needs an identity for each delivery. Set )" + setting);
   return Contract::Newer::arrival;
 }
@@ -146,9 +121,8 @@ std::vector<std::string> read_fixed(DefinitionTable& table, const ContractSubjec
 
 Contract::Vanished read_vanished(DefinitionTable& table, const ContractSubject& subject) {
   if (table.find("vanished") == nullptr) return Contract::Vanished::undeclared;
-  if (poll_of(subject.definition, subject.type) == nullptr ||
-      marks_rows(subject.definition, subject.type))
-    table.problem("vanished", "applies only to a poll of the kinds http and odbc, without 'done'");
+  if (capabilities_for(subject).reading != Reading::lists)
+    table.problem("vanished", "applies only to a poll that lists all items, without 'done'");
   const std::string word = table.text("vanished", "");
   if (word == "cancelled") return Contract::Vanished::cancelled;
   if (word != "finished") table.problem("vanished", R"(expected "cancelled" or "finished")");
@@ -193,15 +167,12 @@ Contract read_contract(DefinitionTable& table, const ContractSubject& subject) {
 }
 
 void require_event_identity(const ContractSubject& subject, MissingDeclarations& missing) {
-  const Value* webhook = webhook_without_delivery_id(subject);
-  if (webhook == nullptr || !(text_of(*webhook, "id") + text_of(*webhook, "id_header")).empty())
-    return;
-  missing.add("[settings.webhook]",
-              fmt::format("Say what tells two equal events of type '{}' apart. Set 'id' to a field "
-                          "or 'delivery_header' to a header that differs for each event. For "
-                          "CloudEvents, set sender = \"cloudevents\".",
-                          subject.type),
-              R"(id = "/id")");
+  const auto& needed = capabilities_for(subject).missing_event_identity;
+  if (!needed) return;
+  missing.add(needed->place,
+              fmt::format("Say what tells two equal events of type '{}' apart. {}", subject.type,
+                          needed->advice),
+              needed->lines);
 }
 
 std::string draft_contract(const ContractSubject& subject, const std::string& mapping_file) {
@@ -214,7 +185,7 @@ std::string draft_contract(const ContractSubject& subject, const std::string& ma
   if (has_sequences(subject)) {
     text += "newer = \"sequence\"";
   } else {
-    const std::string setting = missing_delivery_identity(subject);
+    const std::string& setting = capabilities_for(subject).missing_delivery_identity;
     text += "newer = \"arrival\"" + (setting.empty() ? "" : "  # Also set " + setting + ".");
   }
   const std::vector<std::string> fixed = fields_of_moved_goods(subject);

@@ -46,7 +46,7 @@ struct Contract {
   bool operator==(const Contract&) const = default;
 };
 
-// One message type of a definition. `definition` needs only its kind and its settings.
+// One message type of a definition. `definition` needs only its capabilities.
 struct ContractSubject {
   const AdapterDefinition& definition;
   const std::string& type;
@@ -57,8 +57,8 @@ struct ContractSubject {
 // adapter and mapping is recorded as a problem of the table.
 Contract read_contract(DefinitionTable& table, const ContractSubject& subject);
 
-// Call this for a type whose messages are events. If they arrive through a webhook that would drop
-// the second of two equal events as a duplicate, it adds the setting that tells them apart.
+// Call this for a type whose messages are events. If the adapter would drop the second of two equal
+// events as a duplicate, it adds the setting that tells them apart.
 void require_event_identity(const ContractSubject& subject, MissingDeclarations& missing);
 
 // Returns the TOML table of an enforceable contract, for an engineer to start from.

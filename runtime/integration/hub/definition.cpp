@@ -62,7 +62,7 @@ class Parser {
  public:
   Parser(const std::string& name, const ReadFile& read) : read_{read} { out_.name = name; }
 
-  Result<AdapterDefinition> parse(const Value& text) {
+  Result<AdapterDefinition> parse(const Value& text, const AdapterKinds& kinds) {
     const bool good_name = !out_.name.empty() && out_.name.size() <= name_bytes_max &&
                            std::all_of(out_.name.begin(), out_.name.end(), [](char c) {
                              return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
@@ -80,6 +80,7 @@ class Parser {
     out_.heartbeat = top.duration("heartbeat", out_.heartbeat, Millis{100}, Millis{3'600'000});
     const Value* settings = top.find("settings");
     out_.settings = settings != nullptr ? *settings : Value::object();
+    out_.capabilities = kinds.capabilities_of(out_.kind, out_.settings);
     if (const Value* units = top.find("units"); units != nullptr) TRY(parse_units(*units));
     if (const Value* source = top.find("source"); source != nullptr) TRY(parse_source(*source));
     if (const Value* effects = top.find("effects"); effects != nullptr)
@@ -189,8 +190,8 @@ class Parser {
         in.duration("inbox_kept", source.inbox_kept, Millis{60'000}, Millis{366LL * 86'400'000});
     if (in.find("look_back") != nullptr) {
       source.look_back = in.duration("look_back", {}, Millis{1'000}, Millis{30LL * 86'400'000});
-      if (out_.kind != "odbc" && out_.kind != "http" && out_.kind != "tryton")
-        in.problem("look_back", "applies only to the kinds that poll: http, odbc and tryton");
+      if (!out_.capabilities.polls)
+        in.problem("look_back", "applies only to an adapter that polls");
     }
     const Value* types = in.find("types");
     if (types == nullptr || !types->is(Type::object) || types->members().empty()) {
@@ -319,8 +320,8 @@ class Parser {
 }  // namespace
 
 Result<AdapterDefinition> parse_definition(const std::string& name, const Value& text,
-                                           const ReadFile& read) {
-  return Parser{name, read}.parse(text);
+                                           const ReadFile& read, const AdapterKinds& kinds) {
+  return Parser{name, read}.parse(text, kinds);
 }
 
 }  // namespace mainstay::integration

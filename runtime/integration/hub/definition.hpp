@@ -25,9 +25,8 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/contract.hpp"
-#include "runtime/integration/hub/missing_declarations.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
@@ -79,7 +78,7 @@ struct EffectsDefinition {
 
 // What an export does if a booking, such as a shipment, changes after it was sent.
 enum class ChangedBookings : std::uint8_t {
-  undeclared,  // The way in which the adapter writes decides (written_form.hpp).
+  undeclared,  // The way in which the adapter writes decides (capabilities.hpp).
   send,        // The receiver replaces the earlier booking.
   hold,        // The receiver would book it again, so the change becomes a dead letter.
 };
@@ -141,6 +140,8 @@ struct AdapterDefinition {
   // The required settings outside [settings] that the file lacks. The adapter must not run while
   // one is missing.
   MissingDeclarations missing = {};
+  // What the kind states for these settings. The hub asks this, and never `kind` or `settings`.
+  Capabilities capabilities = {};
 };
 
 // The adapters that a node can run, according to the files in its adapter directory.
@@ -159,8 +160,8 @@ using DefinitionsProvider = std::function<DefinitionsPtr()>;
 using ReadFile = std::function<Result<std::string>(const std::string& name)>;
 // Parses a definition. `text` is the TOML file converted to JSON. Errors: invalid_argument, naming
 // the file, the field and the expected value. A missing declaration is no error, but is listed in
-// the result's `missing`.
+// the result's `missing`. The result's `capabilities` come from `kinds`.
 Result<AdapterDefinition> parse_definition(const std::string& name, const json::Value& text,
-                                           const ReadFile& read);
+                                           const ReadFile& read, const AdapterKinds& kinds);
 
 }  // namespace mainstay::integration

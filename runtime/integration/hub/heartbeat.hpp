@@ -22,8 +22,8 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/integration/hub/status/left_files.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 

@@ -11,8 +11,6 @@
 
 namespace mainstay::integration {
 
-using mainstay::Backoff;
-
 // A circuit breaker. While it is closed, calls are allowed. After `failures_max` consecutive
 // failures it opens, and allows no calls for `pause`. It is then half-open and allows a trial call.
 // A success closes it, and a failure opens it again.

@@ -8,13 +8,7 @@
 
 namespace mainstay::integration {
 
-// A setting that release 0.9.0 rejects, and without which the hub holds some event.
-struct EventSetting {
-  std::string path;  // As in a held dead letter (letters/holds.hpp).
-  std::string event;
-  bool is_declared = false;
-};
-// Returns the settings that the definition has, or that its adapter may come to need.
+// Returns the event settings that the definition has, or that its adapter may come to need.
 std::vector<EventSetting> event_settings(const AdapterDefinition& definition);
 // Returns the settings that release 0.9.0 rejects, for the preview of a return to it. It does not
 // look into mappings. The return itself has the older daemon check the files on each node.

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_zone.hpp"
 
 namespace mainstay::integration {
 
@@ -44,29 +45,6 @@ std::optional<unsigned> take_word(std::string_view& text,
     return i;
   }
   return std::nullopt;
-}
-
-std::optional<seconds> take_offset(std::string_view& text) {
-  if (text.empty()) return std::nullopt;
-  if (text.front() == 'Z' || text.front() == 'z') {
-    text.remove_prefix(1);
-    return seconds{0};
-  }
-  if (text.front() != '+' && text.front() != '-') return std::nullopt;
-  const bool west = text.front() == '-';
-  text.remove_prefix(1);
-  const auto hours = take_digits(text, 2, 2);
-  if (!hours) return std::nullopt;
-  std::uint64_t minutes = 0;
-  if (!text.empty() && (text.front() == ':' || is_digit(text.front()))) {
-    if (text.front() == ':') text.remove_prefix(1);
-    const auto given = take_digits(text, 2, 2);
-    if (!given) return std::nullopt;
-    minutes = *given;
-  }
-  if (*hours > 18 || minutes > 59) return std::nullopt;
-  const seconds offset{static_cast<std::int64_t>(*hours * 60 + minutes) * 60};
-  return west ? -offset : offset;
 }
 
 // Parses a text one pattern piece at a time. It holds the unread rest of the text and the fields
@@ -257,15 +235,6 @@ std::string sign_text(char sign, const DateParts& parts) {
 }
 
 }  // namespace
-
-Result<seconds> offset_of(std::string_view text) {
-  std::string_view rest = text;
-  const auto offset = take_offset(rest);
-  if (!offset || !rest.empty())
-    return fail(Errc::invalid_argument,
-                "expected a UTC offset such as \"Z\", \"+02:00\" or \"-0530\"");
-  return *offset;
-}
 
 Result<DatePattern> DatePattern::parse(std::string_view text) {
   constexpr std::string_view known = "YymbdHIpMSfzsQE";

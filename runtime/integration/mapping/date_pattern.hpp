@@ -61,7 +61,4 @@ class DatePattern {
   std::vector<Piece> pieces_;
 };
 
-// Parses a UTC offset such as "+02:00", "-0530" or "Z". Errors: invalid_argument.
-Result<std::chrono::seconds> offset_of(std::string_view text);
-
 }  // namespace mainstay::integration

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/integration/mapping/signs.hpp"
 
 namespace mainstay::integration {

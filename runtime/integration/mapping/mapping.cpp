@@ -24,6 +24,7 @@
 #include "runtime/integration/mapping/id_fields.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/mapping/reads.hpp"
+#include "runtime/record/internal_collections.hpp"
 
 namespace mainstay::integration {
 
@@ -177,11 +178,11 @@ class Reader {
     TRY(read_common(text, location, output));
     TRY_ASSIGN(output.collection, compiler_.word(text, "collection", location));
     if (!is_collection(output.collection) ||
-        output.collection.substr(0, hub_prefix.size()) == hub_prefix)
+        output.collection.substr(0, record::hub_prefix.size()) == record::hub_prefix)
       return wrong(
           location + ".collection",
           "expected a valid collection name, such as \"orders\". Names that start with \"" +
-              std::string{hub_prefix} + "\" are reserved for the integration hub");
+              std::string{record::hub_prefix} + "\" are reserved for the integration hub");
     TRY_ASSIGN(const std::string operation, compiler_.word(text, "operation", location));
     TRY_ASSIGN(output.operation, operation_of(operation, location));
     TRY_ASSIGN(output.sequence, compiler_.rule_at(text, "sequence", location));

@@ -1,13 +1,10 @@
-// The naming rules for the integration hub's collections and their keys.
+// The naming rule for the keys of the integration hub's records.
 #pragma once
 
 #include <string>
 #include <string_view>
 
 namespace mainstay::integration {
-
-// The prefix of the collections that only Mainstay itself writes.
-inline constexpr std::string_view hub_prefix = "hub-";
 
 // Escapes one part of a record key, so that parts can be joined with '/'. The characters '/' and
 // '%' and control characters become %XX. A part that would make the key too long is truncated and

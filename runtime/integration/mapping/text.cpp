@@ -13,6 +13,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/time_zone.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
 #include "runtime/integration/mapping/dates.hpp"
 #include "runtime/integration/mapping/name_id.hpp"

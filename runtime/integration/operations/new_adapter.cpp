@@ -8,7 +8,7 @@
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/rows.hpp"
 
-namespace mainstay::backup {
+namespace mainstay::integration {
 
 namespace {
 
@@ -41,9 +41,9 @@ std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
   record::Command command =
       record::guarded_put(view, tables.placed, adapter, to_value(tables, row));
   // begin_verification() returns actions for all known adapters. Only this adapter's are kept.
-  for (record::Action& action : integration::begin_verification(view, {adapter}))
+  for (record::Action& action : begin_verification(view, {adapter}))
     if (action.key.starts_with(adapter + "/")) command.actions.push_back(std::move(action));
   return command;
 }
 
-}  // namespace mainstay::backup
+}  // namespace mainstay::integration

@@ -7,7 +7,7 @@
 
 #include "runtime/record/state.hpp"
 
-namespace mainstay::backup {
+namespace mainstay::integration {
 
 // Returns the command that pauses `adapter` and starts its verification, or nullopt if none is
 // needed. A restore pauses only the adapters that it finds in the records or on its own host. The
@@ -16,4 +16,4 @@ namespace mainstay::backup {
 std::optional<record::Command> rest_new_adapter(const record::StateReader& view,
                                                 const std::string& adapter);
 
-}  // namespace mainstay::backup
+}  // namespace mainstay::integration

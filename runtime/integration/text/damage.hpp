@@ -14,10 +14,6 @@ std::string_view damage_of(std::string_view cell);
 // harmless in prose but make two identical-looking codes differ.
 std::string_view damage_of_code(std::string_view code);
 
-// Returns true if the text is a date, with or without a time, that does not sort correctly with ISO
-// 8601 dates. Examples are 30/11/2026, 30 Nov 2026, 2026-9-5 and 2026年9月5日.
-bool is_local_date(std::string_view text);
-
 // The result of a search for text that is valid UTF-8 only by chance. Some words in encodings such
 // as GBK are also valid UTF-8, and then decode to unrelated letters.
 struct ChanceUtf8 {

@@ -163,14 +163,14 @@ void AccountBook::compare(Courier& courier, const std::atomic<bool>& interrupted
 // Writes the definition of the account actor kind. It raises the time limit of one handler run
 // (`turn_within`), so that a frozen node or a busy machine does not make a handler fail.
 Result<void> define_accounts(const std::filesystem::path& services,
-                             const std::filesystem::path& tool) {
+                             const std::filesystem::path& program) {
   std::error_code error;
   std::filesystem::create_directories(services / "actors", error);
   if (error) return fail(Errc::io_error, services.string() + ": " + error.message());
   return sys::write_file_durably(services / "actors" / fmt::format("{}.toml", account_kind),
                                  fmt::format("shards = 3\n[settings]\nturn_within = \"5s\"\n"
-                                             "program = [{}, \"torture\", \"--serve-accounts\"]\n",
-                                             json::to_text(json::Value::string(tool.string()))));
+                                             "program = [{}, \"--serve-accounts\"]\n",
+                                             json::to_text(json::Value::string(program.string()))));
 }
 
 std::unique_ptr<Worker> account_caller(Courier& courier, Evidence& evidence, AccountBook& book,

@@ -1,5 +1,5 @@
 // The torture test's workload for durable actors. Each actor is an account that numbers its calls,
-// sends money to other accounts, books a dock and sets timers. The `mainstay` tool itself serves as
+// sends money to other accounts, books a dock and sets timers. `mainstay-torture` itself serves as
 // their worker program.
 //
 // A "turn" is an actor's handling of one call, message or timer. A Courier sends the requests, and
@@ -64,7 +64,7 @@ class AccountBook {
 // Writes the actor kind's definition into `services`, the nodes' `services.directory`. Fails with
 // `io_error`.
 Result<void> define_accounts(const std::filesystem::path& services,
-                             const std::filesystem::path& tool);
+                             const std::filesystem::path& program);
 // Returns a client that sends random transfers to the accounts, and records the replies in `book`.
 std::unique_ptr<Worker> account_caller(Courier& courier, Evidence& evidence, AccountBook& book,
                                        const std::string& name, std::uint64_t seed);

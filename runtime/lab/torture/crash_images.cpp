@@ -34,16 +34,16 @@ constexpr Millis ready_within{20'000};
 // The size of the tmpfs that holds the images. It uses memory only as it fills.
 constexpr std::uint64_t images_bytes_max = 6ULL << 30U;
 
-// Opens an image in a child process of this tool, because the store ends its process if it finds
+// Opens an image in a child process of this program, because the store ends its process if it finds
 // corruption.
-Result<Opened> open_elsewhere(const fs::path& tool, const fs::path& image, std::uint32_t node,
+Result<Opened> open_elsewhere(const fs::path& program, const fs::path& image, std::uint32_t node,
                               const fs::path& output) {
   std::error_code ignored;  // The file may not exist.
   fs::remove(output, ignored);
-  Command command{{tool.string(), "torture", "--open-image", image.string(), "--image-node",
-                   std::to_string(node)}};
+  sys::Command command{
+      {program.string(), "--open-image", image.string(), "--image-node", std::to_string(node)}};
   command.output = output.string();
-  TRY_ASSIGN(Process process, Process::start(command));
+  TRY_ASSIGN(sys::Process process, sys::Process::start(command));
   const auto code = process.wait(open_within);
   std::ifstream file{output};
   const std::string text{std::istreambuf_iterator<char>{file}, {}};
@@ -197,7 +197,7 @@ void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& pr
             "the test could simulate only {} power failures: {}", built, made.error().message);
         return;
       }
-      const auto opened = open_elsewhere(options_.tool, image, node, work / "said");
+      const auto opened = open_elsewhere(options_.program, image, node, work / "said");
       supervise();
       evidence_.count_examined(check::images);
       ++built;

@@ -1,4 +1,4 @@
-// A Lab is a cluster of real mainstayd processes on one machine, prepared for fault injection.
+// A Lab is a temporary cluster of real mainstayd processes that is prepared for fault injection.
 // Where permitted, each node runs on its own simulated host (see namespaces.hpp and
 // packet_switch.hpp). Otherwise, all nodes use the loopback interface. A preloaded library, the
 // hook, injects disk and clock faults. One node has a small disk that can be filled.
@@ -6,21 +6,17 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
-#include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "runtime/base/config/values.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/lab/torture/hook/control.hpp"
 #include "runtime/lab/torture/namespaces.hpp"
 #include "runtime/lab/torture/packet_switch.hpp"
 #include "runtime/lab/torture/sites.hpp"
-#include "runtime/sys/process.hpp"
+#include "runtime/tool/lab/temporary_cluster.hpp"
 
 namespace mainstay::torture {
 
@@ -47,28 +43,17 @@ struct LabOptions {
   Layout layout = Layout::one_site;
 };
 
-// The nodes are numbered from 1 to nodes(). Any thread may call the const functions. Only one
-// thread may call the others, and it must outlive the Lab (see process.hpp).
-class Lab {
+class Lab : public tool::TemporaryCluster {
  public:
   // Creates the hosts, certificates and configuration files, but starts no node. The calling
   // process must have only one thread. Fails with `io_error` or `unavailable`.
   static Result<std::unique_ptr<Lab>> make(const LabOptions& options);
   ~Lab();  // Kills all nodes.
 
-  std::uint32_t nodes() const { return options_.nodes; }
   Sites sites() const { return {options_.layout, options_.nodes}; }
   const Abilities& abilities() const { return abilities_; }
-  config::Endpoint endpoint(std::uint32_t node) const;
-  std::vector<config::Endpoint> endpoints(const std::vector<std::uint32_t>& nodes) const;
   // Returns the IP address at which the nodes can reach this process.
   std::string clients_address() const;
-  // Returns the directory with the node's configuration, log file and data directory.
-  std::filesystem::path home(std::uint32_t node) const;
-  std::filesystem::path data(std::uint32_t node) const { return home(node) / "data"; }
-  std::filesystem::path configuration(std::uint32_t node) const {
-    return home(node) / "mainstayd.toml";
-  }
   // The directory of a region's service definitions.
   std::filesystem::path services(std::uint32_t region) const;
 
@@ -78,10 +63,6 @@ class Lab {
   // be set.
   void choose_other(std::uint32_t node, bool other);
   bool runs_other(std::uint32_t node) const { return others_.contains(node); }
-  Process* process(std::uint32_t node);  // Returns null if the node is not running.
-  void kill(std::uint32_t node);
-  // If the node has exited by itself, returns its exit code. Each exit is reported only once.
-  std::optional<int> take_end(std::uint32_t node);
 
   // Returns the shared memory page that controls a node's hook, or null if there is no hook.
   Control* control(std::uint32_t node);
@@ -99,27 +80,23 @@ class Lab {
   Result<void> keep_small_disk();
 
  private:
-  explicit Lab(const LabOptions& options) : options_{options} {}
+  explicit Lab(const LabOptions& options)
+      : TemporaryCluster{options.directory}, options_{options} {}
   Result<void> make_hosts();
-  Result<void> choose_ports();
-  Result<void> make_certificates();
+  Result<std::vector<tool::TemporaryAddress>> choose_addresses();
   // Creates each node's shared memory page, through which the test controls the node's hook.
   Result<void> make_hook_pages();
   void make_small_disk();
-  Result<void> write_configuration(std::uint32_t node) const;
   // Returns the node's zone or region settings as TOML text.
   std::string site_settings(std::uint32_t node) const;
-  std::string address(std::uint32_t node) const;
 
   LabOptions options_;
   Abilities abilities_;
   std::vector<Host> hosts_;
-  std::vector<std::uint16_t> api_ports_, peer_ports_;
   std::unique_ptr<PacketSwitch> switch_;
   // The hook's shared page of each node, in node order. It is empty if there is no hook.
   std::vector<Control*> controls_;
   std::uint32_t small_disk_ = 0;
-  std::map<std::uint32_t, Process> processes_;
   // The nodes that run `other_daemon`, and the nodes that will run it from their next start.
   std::set<std::uint32_t> others_, next_others_;
 };

@@ -160,7 +160,7 @@ bool Nemesis::make_well(Millis patience) {
       control->sync_delay_ms = 0;
       control->sync_error = 0;
     }
-    if (Process* process = lab_.process(node); process != nullptr)
+    if (sys::Process* process = lab_.process(node); process != nullptr)
       process->signal(SIGCONT);
     else if (!start_again_.contains(node))
       start(node);
@@ -310,7 +310,8 @@ void Nemesis::act_on_process(InjectedFault& struck) {
       lab_.kill(struck.node);
       return idle(fault.lasts);
     case FaultKind::freeze:
-      if (Process* process = lab_.process(struck.node); process != nullptr && !process->freeze())
+      if (sys::Process* process = lab_.process(struck.node);
+          process != nullptr && !process->freeze())
         struck.note = "the test could not suspend the node's process within one second";
       return idle(fault.lasts);
     case FaultKind::drain:
@@ -339,7 +340,7 @@ void Nemesis::kill_all(InjectedFault& struck) {
 }
 
 void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
-  Process* process = lab_.process(node);
+  sys::Process* process = lab_.process(node);
   if (process == nullptr) return;
   // `later_data_` lists the nodes whose data may be too new for the earlier release. The node's
   // stored cluster version is read before the node stops. If it is the floor and the node exits
@@ -502,7 +503,7 @@ void Nemesis::downgrade(InjectedFault& struck) {
 
 // --- Disk and clock faults ---
 
-SyncFailure fail_next_sync(Process& process, Control& control, Millis within) {
+SyncFailure fail_next_sync(sys::Process& process, Control& control, Millis within) {
   control.sync_error = EIO;
   SyncFailure failure;
   failure.code = process.wait(within);
@@ -515,7 +516,7 @@ SyncFailure fail_next_sync(Process& process, Control& control, Millis within) {
 }
 
 void Nemesis::sync_error(InjectedFault& struck) {
-  Process* process = lab_.process(struck.node);
+  sys::Process* process = lab_.process(struck.node);
   if (process == nullptr) {
     struck.left_out = "the node was not running";
     return;

@@ -64,13 +64,14 @@ struct SyncFailure {
 };
 // Makes the next disk sync of a process fail, through the preloaded hook. Waits at most `within`
 // for that sync, and as long again for the process to exit.
-SyncFailure fail_next_sync(Process& process, Control& control, Millis within);
+SyncFailure fail_next_sync(sys::Process& process, Control& control, Millis within);
 
 class RegionPair;
 
 struct NemesisOptions {
   std::filesystem::path directory;  // The directory for recordings and crash images.
-  std::filesystem::path tool;       // The path of this program, which opens the images.
+  std::filesystem::path program;    // The path of this program, which opens the images.
+  std::filesystem::path tool;       // The path of `mainstay`, which operates the regions.
   std::uint64_t seed = 1;
   // A crash image is a data directory as a power failure could have left it. This is the number of
   // points in a node's recorded disk operations at which a failure is simulated. Each point gets

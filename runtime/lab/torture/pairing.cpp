@@ -99,14 +99,14 @@ Result<std::string> Nemesis::run_tool(std::uint32_t region, const std::vector<st
   const std::filesystem::path output = lab_.services(north).parent_path() / "command.txt";
   std::error_code ignored;  // Before the first command, the file does not exist.
   std::filesystem::remove(output, ignored);
-  Command command{{options_.tool.string()}};
+  sys::Command command{{options_.tool.string()}};
   command.words.insert(command.words.end(), words.begin(), words.end());
   command.variables["MAINSTAY_ENDPOINTS"] =
       fmt::format("{}", fmt::join(endpoint_texts(lab_, region), ","));
   // Hides the user's own context file, which could redirect the command to another cluster.
   command.variables["HOME"] = command.variables["XDG_CONFIG_HOME"] = output.parent_path().string();
   command.output = output.string();
-  TRY_ASSIGN(Process process, Process::start(command));
+  TRY_ASSIGN(sys::Process process, sys::Process::start(command));
   wait_until(command_within, [&] { return process.ended().has_value() || interrupted_; });
   TRY_ASSIGN(std::string printed, sys::read_file(output, output_bytes_max));
   if (process.ended() == 0) return printed;

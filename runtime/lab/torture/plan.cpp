@@ -212,7 +212,7 @@ std::vector<FaultKind> kinds_drawn(bool versions) {
   std::vector<FaultKind> kinds;
   for (std::size_t i = 0; i < fault_kinds; ++i) {
     const auto kind = static_cast<FaultKind>(i);
-    // An upgrade exercise (`versions`) omits the faults that earlier releases do not survive. An
+    // An upgrade exercise (`versions`) omits the faults that need all nodes on one release. An
     // ordinary run omits the faults that change the cluster version.
     const bool is_left_out = versions ? needs_one_release(kind) : need_of(kind) == Need::version;
     if (!is_left_out && !is_site_fault(kind) && kind != FaultKind::other_release &&

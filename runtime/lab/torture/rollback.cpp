@@ -38,7 +38,7 @@ std::error_code replace_content(const fs::path& directory, const fs::path& image
 // Copies the node's data directory to `image`, while the node is suspended so that the copy is
 // consistent. Returns the reason for a failure, or "" on success.
 std::string Nemesis::take_disk_image(std::uint32_t node, const fs::path& image) {
-  Process* process = lab_.process(node);
+  sys::Process* process = lab_.process(node);
   if (process == nullptr) return "the node was not running";
   std::error_code error;
   const bool is_frozen = process->freeze();

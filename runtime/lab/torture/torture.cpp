@@ -393,7 +393,7 @@ class Torture {
     has_actors_ = options_.layout != Layout::regions && !two_programs();
     if (has_actors_) {
       const fs::path services = options_.directory / "plant/services";
-      TRY(define_accounts(services, options_.tool));
+      TRY(define_accounts(services, options_.program));
       lab.flags.insert(lab.flags.end(), {"--services-directory", services.string()});
     }
     lab.seed = options_.seed;
@@ -431,7 +431,7 @@ class Torture {
 
   Nemesis make_nemesis(Courier& courier, const Timeline& timeline, RegionPair* regions,
                        Load* load = nullptr) {
-    NemesisOptions wanted{options_.directory, options_.tool, options_.seed};
+    NemesisOptions wanted{options_.directory, options_.program, options_.tool, options_.seed};
     wanted.two_programs = two_programs();
     wanted.judges_timing = options_.percent_in_time_min > 0;
     wanted.regions = regions;

@@ -21,9 +21,9 @@ struct TortureOptions {
   // The directory must not exist yet. The report and the logs are always kept there, and the nodes'
   // data only if the test fails.
   std::filesystem::path directory;
-  // The paths of the `mainstay` program, of mainstayd, and of the library that is preloaded into
-  // the nodes to inject disk and clock faults.
-  std::filesystem::path tool, daemon, hook;
+  // The paths of this program, of `mainstay`, of mainstayd, and of the library that is preloaded
+  // into the nodes to inject disk and clock faults.
+  std::filesystem::path program, tool, daemon, hook;
   // The mainstayd of another release, or empty. A node that a fault ends may restart with it. At
   // the end, all nodes run `daemon`.
   std::filesystem::path other_daemon;

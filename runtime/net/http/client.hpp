@@ -18,21 +18,6 @@
 
 namespace mainstay::http {
 
-struct Call {
-  Method method = Method::get;
-  std::string target;  // The percent-encoded path and query.
-  std::vector<std::pair<std::string, std::string>> headers = {};
-  Bytes body = {};
-  // Marks a POST or PATCH as safe to send twice, for example because it only reads.
-  bool repeatable = false;
-};
-
-struct Reply {
-  int status = 0;
-  Headers headers;
-  std::string body;
-};
-
 // The callbacks for receiving a response body as a stream.
 struct Taking {
   // Receives each piece of the body, which is never empty. It returns false to stop and close the

@@ -1,5 +1,5 @@
-// HTTP requests and responses as plain values that do not depend on Boost.Beast. The server passes
-// them to its handler, and the client returns their headers to its caller.
+// HTTP requests and responses as plain values that do not depend on Boost.Beast. The server
+// exchanges them with its handler.
 #pragma once
 
 #include <cstdint>
@@ -10,31 +10,9 @@
 #include <vector>
 
 #include "runtime/base/bytes.hpp"
+#include "runtime/net/http/call.hpp"
 
 namespace mainstay::http {
-
-enum class Method : std::uint8_t { get, head, put, post, remove, options, patch, other };
-std::string_view to_string(Method method);  // For example "DELETE". Returns "" for Method::other.
-
-// Header fields in their original order, stored in one buffer. Names are compared
-// case-insensitively.
-class Headers {
- public:
-  void add(std::string_view name, std::string_view value);
-  // Returns the value of the first field with this name.
-  std::optional<std::string_view> find(std::string_view name) const;
-  std::size_t count(std::string_view name) const;
-  std::size_t size() const { return spans_.size(); }
-  std::pair<std::string_view, std::string_view> at(std::size_t position) const;
-  void reserve(std::size_t fields, std::size_t bytes);
-
- private:
-  struct Span {
-    std::uint32_t begin, name_size, value_size;
-  };
-  std::string text_;
-  std::vector<Span> spans_;
-};
 
 struct Request {
   Method method = Method::get;

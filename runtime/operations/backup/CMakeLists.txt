@@ -8,8 +8,8 @@ mainstay_library(backup
           storage/sftp_storage.cpp format/short_time.cpp restore/log_time.cpp restore/rescue.cpp
           archive/archiver.cpp archive/session.cpp archive/sets.cpp archive/key_choice.cpp
           restore/last_actions.cpp restore/plan_file.cpp
-          archive/mark.cpp lineage.cpp ../../integration/operations/new_adapter.cpp retirement.cpp restore/undone_log.cpp
+          archive/mark.cpp lineage.cpp retirement.cpp restore/undone_log.cpp
           archive/scan.cpp predecessor.cpp verification.cpp
   DEPENDS mainstay_base mainstay_sys mainstay_consensus mainstay_record mainstay_remote mainstay_store mainstay_wire
-  PRIVATE_DEPENDS mainstay_cluster mainstay_integration mainstay_placement mainstay_tls mainstay_upgrade
+  PRIVATE_DEPENDS mainstay_cluster mainstay_placement mainstay_tls mainstay_upgrade
                   OpenSSL::Crypto PkgConfig::CURL PkgConfig::PUGIXML PkgConfig::ZSTD)

@@ -21,7 +21,6 @@
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
-#include "runtime/integration/hub/collections.hpp"
 #include "runtime/operations/upgrade/progress.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -36,10 +35,6 @@ namespace backups = cluster::backups;
 // services.
 bool holds_adapters(const placement::Tables& tables) {
   return std::string_view{tables.placed} == placement::adapters.placed;
-}
-
-const char* letters_collection(const placement::Tables& tables) {
-  return holds_adapters(tables) ? integration::hub::letters : cluster::dead_letters::collection;
 }
 
 // Builds an event whose code is "adapter_" or "service_", followed by `change`.
@@ -85,6 +80,8 @@ Event upgrade_step(const upgrade::Plan& plan, WallTime time) {
 }
 
 }  // namespace
+
+RowWatch::RowWatch(AdapterLetters letters) : adapter_letters_{std::move(letters)} {}
 
 Events RowWatch::observe(const record::StateReader& view, WallTime now) {
   now_ = now;
@@ -137,12 +134,15 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
     if (!have_changed && !view.find_collection(cluster::mail::collection_of(name))) {
       watch_letters(tables, name, worker, worker.letters);
     } else if (holds_adapters(tables)) {
-      const auto open = letter_counter_.count(view, name);
-      watch_letters(tables, name, worker, open.in + open.out);
+      watch_letters(tables, name, worker, adapter_letters_.count(view, name));
     } else {
       watch_letters(tables, name, worker, cluster::dead_letters::count(view, name));
     }
   }
+}
+
+const char* RowWatch::letters_collection(const placement::Tables& tables) const {
+  return holds_adapters(tables) ? adapter_letters_.collection : cluster::dead_letters::collection;
 }
 
 // Returns true if the collection's metadata, which includes its totals, has changed since the last

@@ -10,7 +10,7 @@
 
 #include "runtime/cluster/placement/rows.hpp"
 #include "runtime/cluster/recovery.hpp"
-#include "runtime/integration/hub/letters/letter_counter.hpp"
+#include "runtime/operations/events/adapter_letters.hpp"
 #include "runtime/operations/events/event_log.hpp"
 #include "runtime/operations/events/region_watch.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
@@ -24,6 +24,8 @@ class RowWatch {
   // A dead letter ("letter") is a message or operation that could not be processed. New dead
   // letters of one adapter or service are reported together, at most once per this interval.
   static constexpr Millis letters_reported_every{30'000};
+
+  explicit RowWatch(AdapterLetters letters);
 
   // Returns the events since the last call.
   Events observe(const record::StateReader& view, WallTime now);
@@ -52,6 +54,7 @@ class RowWatch {
   // names the collections that describe them.
   void watch_workers(const record::StateReader& view, const placement::Tables& tables,
                      Workers& workers);
+  const char* letters_collection(const placement::Tables& tables) const;
   bool have_letters_changed(const record::StateReader& view, const char* collection);
   void watch_placement(const placement::Tables& tables, placement::Placement& known,
                        placement::Placement placed);
@@ -68,8 +71,7 @@ class RowWatch {
   // True until the first view has been processed.
   bool is_first_ = true;
   Workers services_, adapters_;
-  // Counts the open inbound and outbound dead letters of an adapter.
-  integration::LetterCounter letter_counter_;
+  AdapterLetters adapter_letters_;
   // The metadata of each collection of dead letters in the previous view, by collection name.
   std::map<std::string, std::optional<record::Collection>> letter_totals_;
   std::map<std::string, Backup> backups_;

@@ -69,11 +69,11 @@ Result<std::vector<std::string>> run_over_ssh(const DeployHost& host, const std:
                                               const fs::path& parcel, const fs::path& scratch,
                                               Millis longest) {
   const fs::path steps = scratch / "steps", problems = scratch / "problems";
-  TRY_ASSIGN(torture::Process process,
-             torture::Process::start({{"/bin/sh", "-c", command_here, "sh", parcel, host.login,
-                                       command, steps, problems},
-                                      {},
-                                      scratch / "log"}));
+  TRY_ASSIGN(sys::Process process,
+             sys::Process::start({{"/bin/sh", "-c", command_here, "sh", parcel, host.login, command,
+                                   steps, problems},
+                                  {},
+                                  scratch / "log"}));
   std::optional<int> code;
   for (Millis waited{}; !code && waited < longest && !is_ended(); waited += signal_check_interval)
     code = process.wait(signal_check_interval);

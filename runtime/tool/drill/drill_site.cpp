@@ -12,7 +12,6 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/lab/torture/lab.hpp"
 #include "runtime/net/tls/digest.hpp"
 #include "runtime/operations/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
@@ -22,6 +21,7 @@
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/drill/drill_room.hpp"
 #include "runtime/tool/held_signals.hpp"
+#include "runtime/tool/lab/temporary_cluster.hpp"
 #include "runtime/tool/programs.hpp"
 #include "runtime/tool/restore/restore_cluster.hpp"
 #include "runtime/tool/scratch.hpp"
@@ -94,16 +94,15 @@ Result<void> check_hashes(const ClusterStatus& seen) {
   return {};
 }
 
-// The temporary cluster of one drill, with the measurements that the drill reports. Its node
-// processes are managed by torture::Lab, which `mainstay torture` also uses.
+// The temporary cluster of one drill, with the measurements that the drill reports.
 class Site {
  public:
   Site(const Run& run, const SiteDrillOptions& options, fs::path directory, MonotonicTime began)
       : run_{run},
         options_{options},
-        directory_{std::move(directory)},
         began_{began},
-        token_{new_token(run)} {}
+        token_{new_token(run)},
+        cluster_{std::move(directory)} {}
 
   const json::Value& figures() const { return figures_; }
 
@@ -118,34 +117,23 @@ class Site {
   // Stops the nodes cleanly, for a user who keeps their files to inspect them. Without this call,
   // the nodes are killed on destruction.
   void stop() {
-    if (lab_ == nullptr) return;
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
-      if (torture::Process* const process = lab_->process(node)) process->signal(SIGTERM);
+      if (sys::Process* const process = cluster_.process(node)) process->signal(SIGTERM);
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
-      if (torture::Process* const process = lab_->process(node)) process->wait(stops_within);
+      if (sys::Process* const process = cluster_.process(node)) process->wait(stops_within);
   }
 
  private:
   Result<void> make_hosts() {
-    torture::LabOptions hosts;
-    hosts.directory = directory_;
-    hosts.daemon = options_.daemon;
-    hosts.nodes = options_.nodes;
-    hosts.loopback = true;
-    // Authentication keeps other users of this machine from reading the restored records.
-    hosts.flags = {"--auth-enabled",
-                   "true",
-                   "--auth-bootstrap-token-hash",
-                   "sha256:" + tls::sha256_hex(token_),
-                   "--storage-scrub-every",
-                   "24h"};
-    TRY_ASSIGN(lab_, torture::Lab::make(hosts));
+    TRY_ASSIGN(auto addresses, loopback_addresses(options_.nodes));
+    TRY(cluster_.make_nodes(std::move(addresses)));
+    for (std::uint32_t node = 1; node <= options_.nodes; ++node) TRY(cluster_.configure(node));
     return {};
   }
 
   Result<void> restore(OpenedSource& source) {
     TRY_ASSIGN(const config::Config first,
-               read_configuration((lab_->home(1) / "mainstayd.toml").string(), {}));
+               read_configuration(cluster_.configuration(1).string(), {}));
     // Only node 1 is restored. The other nodes start empty and copy the data from it.
     TRY_ASSIGN(const RestoredCluster restored, restore_cluster(run_, first, source, nullptr));
     const backup::Plan& plan = source.rebuild.plan();
@@ -165,7 +153,7 @@ class Site {
   Result<void> serve() {
     TRY(start(1));
     Run client{run_.world, run_.version};
-    client.opened = session_with({lab_->endpoint(1)});
+    client.opened = session_with({cluster_.endpoint(1)});
     client.deadline = answer_within;
     const auto write = [&client]() -> Result<void> {
       TRY(send_write(client,
@@ -181,27 +169,35 @@ class Site {
 
   // Starts the other nodes, and waits until all nodes are voters with matching state hashes.
   Result<void> complete() {
-    std::vector<config::Endpoint> endpoints{lab_->endpoint(1)};
+    std::vector<config::Endpoint> endpoints{cluster_.endpoint(1)};
     for (std::uint32_t node = 2; node <= options_.nodes; ++node) {
       TRY(start(node));
-      endpoints.push_back(lab_->endpoint(node));
+      endpoints.push_back(cluster_.endpoint(node));
     }
     const auto session = session_with(std::move(endpoints));
-    TRY(wait("become a voter",
-             [&]() { return check_votes(query_cluster(*session, answer_within), lab_->nodes()); }));
+    TRY(wait("become a voter", [&]() {
+      return check_votes(query_cluster(*session, answer_within), cluster_.nodes());
+    }));
     figures_.set("nodes", number(options_.nodes));
     note("all_nodes_seconds");
     return wait("confirmed its state hash", [&]() -> Result<void> {
       const ClusterStatus seen = query_cluster(*session, answer_within);
-      TRY(check_votes(seen, lab_->nodes()));
+      TRY(check_votes(seen, cluster_.nodes()));
       return check_hashes(seen);
     });
   }
 
   Result<void> start(std::uint32_t node) {
     print_notice(run_,
-                 fmt::format("starting node {} at {}", node, to_string(lab_->endpoint(node))));
-    return lab_->start(node);
+                 fmt::format("starting node {} at {}", node, to_string(cluster_.endpoint(node))));
+    // Authentication keeps other users of this machine from reading the restored records.
+    const std::vector<std::string> flags{"--auth-enabled",
+                                         "true",
+                                         "--auth-bootstrap-token-hash",
+                                         "sha256:" + tls::sha256_hex(token_),
+                                         "--storage-scrub-every",
+                                         "24h"};
+    return cluster_.launch(node, cluster_.command_of(node, options_.daemon, flags));
   }
 
   std::unique_ptr<client::Session> session_with(std::vector<config::Endpoint> endpoints) const {
@@ -218,10 +214,10 @@ class Site {
     const MonotonicTime until = run_.world.clock.monotonic() + patience_;
     while (true) {
       for (std::uint32_t node = 1; node <= options_.nodes; ++node)
-        if (const auto end = lab_->take_end(node))
+        if (const auto end = cluster_.take_end(node))
           return fail(Errc::unavailable,
                       fmt::format("node {} exited with {}: {}", node, *end,
-                                  last_line_of(lab_->home(node) / "mainstayd.log")));
+                                  last_line_of(cluster_.home(node) / "mainstayd.log")));
       const Result<void> state = done();
       if (state) return {};
       if (run_.world.clock.monotonic() > until)
@@ -244,10 +240,9 @@ class Site {
 
   const Run& run_;
   const SiteDrillOptions& options_;
-  const fs::path directory_;
   const MonotonicTime began_;
   const std::string token_;
-  std::unique_ptr<torture::Lab> lab_;
+  TemporaryCluster cluster_;
   json::Value figures_ = json::Value::object();
   Millis patience_{};
 };

@@ -18,8 +18,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/log.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/tool/flow/export_preview.hpp"
 #include "runtime/tool/flow/map.hpp"
@@ -41,20 +40,10 @@ struct AdapterCheckOptions {
 // The result of one check. The value of the worst result is the command's exit code.
 enum class CheckResult : std::uint8_t { ok = 0, warning = 1, error = 7 };
 
-// Returns true if the settings configure this message type in one of the named arrays of TOML
-// tables. For example, the list "poll" means [[settings.poll]].
-bool has_table_for(const json::Value& settings, std::initializer_list<const char*> lists,
-                   const std::string& type) {
-  for (const char* list : lists)
-    for (const json::Value& table : items_at(settings, list))
-      if (text_of(table, "type") == type) return true;
-  return false;
-}
-
 // Runs the checks of one adapter definition, and collects their results for the final report.
 class AdapterCheck {
  public:
-  AdapterCheck(Run& run, const daemon::OneAdapter& from, integration::Adapter& adapter)
+  AdapterCheck(Run& run, const daemon::OneAdapter& from, integration::ExtendedAdapter& adapter)
       : run_{run}, from_{from}, definition_{from.definition}, adapter_{adapter} {}
 
   // Checks that incoming message types have a mapping, and outgoing types have a destination.
@@ -83,7 +72,7 @@ class AdapterCheck {
   Run& run_;
   const daemon::OneAdapter& from_;
   const integration::AdapterDefinition& definition_;
-  integration::Adapter& adapter_;
+  integration::ExtendedAdapter& adapter_;
   CheckResult worst_ = CheckResult::ok;
   json::Array checks_;
   std::vector<std::string> lines_;
@@ -111,26 +100,25 @@ void AdapterCheck::add(CheckResult result, const std::string& subject, const std
 void AdapterCheck::check_types() {
   add(CheckResult::ok, "definition",
       "adapter " + definition_.name + " of kind " + definition_.kind);
-  // For each kind of adapter, the settings that list its incoming and its outgoing message types.
-  const std::map<std::string, std::pair<const char*, const char*>> lists{
-      {"file", {"in", "out"}}, {"odbc", {"poll", "write"}}, {"postgres", {"outbox", "inbox"}}};
-  if (!lists.contains(definition_.kind)) return;
-  const auto [in, out] = lists.at(definition_.kind);
-  for (const json::Value& table : items_at(definition_.settings, in))
-    if (definition_.source && !definition_.source->types.contains(text_of(table, "type")))
-      add(CheckResult::warning, "type " + text_of(table, "type"), "[source] has no mapping for it");
+  if (const auto& in = definition_.capabilities.message_tables; in && definition_.source)
+    for (const std::string& type : in->types)
+      if (!definition_.source->types.contains(type))
+        add(CheckResult::warning, "type " + type, "[source] has no mapping for it");
+  const auto& out = definition_.capabilities.operation_tables;
+  if (!out) return;
   for (const integration::ExportDefinition& one : definition_.exports)
     for (const std::string& type : one.mapping->effect_types())
-      if (!has_table_for(definition_.settings, {out}, type))
+      if (!std::ranges::contains(out->types, type))
         add(CheckResult::error, "type " + type,
-            fmt::format("an export sends it, but no [[settings.{}]] table has this type", out));
+            fmt::format("an export sends it, but no [[settings.{}]] table has this type",
+                        out->name));
 }
 
 bool AdapterCheck::check_connection() {
-  const std::string directory = text_of(definition_.settings, "directory");
+  const std::string& directory = definition_.capabilities.directory;
   const auto path = (std::filesystem::path{definition_.directory} / directory).lexically_normal();
   std::error_code ignored;
-  if (daemon::reads_folder(definition_) && !directory.empty() && !is_directory(path, ignored)) {
+  if (!directory.empty() && !is_directory(path, ignored)) {
     add(CheckResult::error, "connection", "cannot find the directory " + path.string());
     return false;
   }
@@ -147,6 +135,7 @@ bool AdapterCheck::check_connection() {
 
 void AdapterCheck::add_tables(const Result<std::vector<integration::SetupCheck>>& checks,
                               CheckResult if_wrong) {
+  if (!checks && checks.error().code == Errc::unsupported) return;
   if (!checks) return add(CheckResult::error, "tables", checks.error().message);
   for (const auto& [subject, problem] : *checks)
     add(problem.empty() ? CheckResult::ok : if_wrong, subject,
@@ -154,15 +143,11 @@ void AdapterCheck::add_tables(const Result<std::vector<integration::SetupCheck>>
 }
 
 void AdapterCheck::check_tables() {
-  auto* setup = dynamic_cast<integration::ChecksSetup*>(&adapter_);
-  if (setup == nullptr) return;
-  add_tables(setup->check_source(), CheckResult::warning);
-  add_tables(setup->check_destinations(), CheckResult::error);
-  for (const json::Value& write : items_at(definition_.settings, "write"))
-    for (const char* setting : {"procedure", "statement", "lookup"})
-      if (write.find(setting) != nullptr)
-        add(CheckResult::warning, "type " + text_of(write, "type"),
-            fmt::format("its {} was not checked, because that would run it", setting));
+  add_tables(adapter_.check_source(), CheckResult::warning);
+  add_tables(adapter_.check_destinations(), CheckResult::error);
+  for (const integration::UncheckedPart& part : definition_.capabilities.unchecked_parts)
+    add(CheckResult::warning, "type " + part.type,
+        fmt::format("its {} was not checked, because that would run it", part.name));
 }
 
 // Maps the messages, and reports the results with a few examples. It also warns about fields that a
@@ -195,13 +180,11 @@ void AdapterCheck::add_messages(const std::string& subject,
 
 // Tries the mappings on the first messages of each source. The messages are fetched with a backfill
 // (a re-read of past messages), which does not acknowledge them, so the running adapter will still
-// receive them. Only database tables and the Tryton API are read in this way.
+// receive them.
 void AdapterCheck::check_waiting_messages() {
-  if (!definition_.source || !definition_.library.empty()) return;
+  if (!definition_.source) return;
   for (const auto& [type, mapping] : definition_.source->types) {
-    if (definition_.kind != "tryton" &&
-        !has_table_for(definition_.settings, {"poll", "outbox"}, type))
-      continue;
+    if (!definition_.capabilities.message(type).can_be_sampled) continue;
     const auto page = adapter_.backfill({type, "", ""}, "", fetched_messages_max);
     if (!page) {
       add(CheckResult::error, "source of " + type, page.error().message);
@@ -228,7 +211,7 @@ Result<void> AdapterCheck::check_sample(const AdapterCheckOptions& options) {
   const std::string name = std::filesystem::path{options.sample}.filename().string();
   std::vector<daemon::TriedMessage> messages;
   if (daemon::reads_folder(definition_)) {
-    TRY(daemon::read_in_folder(from_, definition_.settings, "", name, content,
+    TRY(daemon::read_in_folder(from_, {}, name, content,
                                [&messages](const daemon::TriedMessage& message) {
                                  messages.push_back(message);
                                  return true;
@@ -321,9 +304,7 @@ Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
   if (!made && made.error().code == integration::MissingDeclarations::code)
     return report_missing_declarations(run, made.error().message);
   TRY_ASSIGN(const auto adapter, std::move(made));
-  if (auto* reader = dynamic_cast<integration::ReadsMappings*>(adapter.get());
-      reader != nullptr && from.definition.source)
-    reader->take_mappings(from.definition.source->types);
+  if (from.definition.source) adapter->take_mappings(from.definition.source->types);
   AdapterCheck check{run, from, *adapter};
   check.check_types();
   if (check.check_connection()) {

@@ -131,51 +131,19 @@ std::vector<integration::ExportDefinition> new_exports(
   return added;
 }
 
-// Records in `paths` whether `document`, the body of an outbound operation, has the fields that the
-// destination `table` reads. `table` is part of the adapter's settings, such as [[settings.out]] or
-// [[settings.write.lines]].
-//
-// The setting `rows` or `each` points to the array in the document whose items become rows. Without
-// either, the document is one row. `columns` or `parameters` gives the source of each value, as a
-// JSON pointer, a field name or a variable such as "$key". Variables are not checked.
-void note_columns(const json::Value& table, const json::Value& document, FoundPaths& paths) {
-  const std::string list = text_of(table, "rows") + text_of(table, "each");
-  const json::Value* rows = json::find(document, list);
-  paths[list] |= rows != nullptr;
-  if (rows == nullptr) return;
-  json::Array sources =
-      items_at(table, table.find("columns") != nullptr ? "columns" : "parameters");
-  // `columns` has two forms. In a database destination, it is an object that maps column names to
-  // sources, and its pointers are relative to the whole document. Otherwise it is an array of
-  // sources, whose pointers refer to the row or else to the document.
-  const json::Value* named = json::find(table, "columns", json::Type::object);
-  if (named != nullptr)
-    for (const auto& [column, source] : named->members()) sources.push_back(source);
-  for (const json::Value& row : rows->is(json::Type::array) ? rows->items() : json::Array{*rows})
-    for (const json::Value& source : sources) {
-      const std::string path = cell_of(&source);
-      if (path.starts_with('/'))
-        paths[path] |= json::find(document, path) != nullptr ||
-                       (named == nullptr && json::find(row, path) != nullptr);
-      else if (!path.starts_with('$'))
-        paths[path] |= row.find(path) != nullptr || json::find(row, "/" + path) != nullptr;
-    }
-  for (const json::Value& lines : items_at(table, "lines")) note_columns(lines, document, paths);
-}
-
 // Counts one record that the exporter would write, if it is a dead letter (`letters`) or an
 // outbound operation (`effects`).
-void tally_row(const record::Action& action, const json::Value& settings, ExportPreview& preview) {
+void tally_row(const record::Action& action, const integration::Capabilities& capabilities,
+               ExportPreview& preview) {
   const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
   if (action.collection == integration::hub::letters && preview.letters.count++ == 0)
     preview.letters.first = text_of(row, "id") + ": " + text_of(row, "reason");
   if (action.collection != integration::hub::effects) return;
   ExportPreview::Tally& tally = preview.operations[text_of(row, "type")];
   if (tally.count++ == 0) tally.first = cell_of(row.find("document"));
-  for (const char* list : {"out", "write", "inbox"})
-    for (const json::Value& table : items_at(settings, list))
-      if (text_of(table, "type") == text_of(row, "type") && row.find("document") != nullptr)
-        note_columns(table, *row.find("document"), tally.paths);
+  if (const json::Value* document = row.find("document");
+      document != nullptr && capabilities.find_fields)
+    capabilities.find_fields(text_of(row, "type"), *document, tally.paths);
 }
 
 }  // namespace
@@ -207,7 +175,7 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
            exporter.preview(copy.state(), one.collection, key, *record))
         // The records in `states` are the exporter's own bookkeeping.
         if (action.collection != integration::hub::states && planned.insert(action.key).second)
-          tally_row(action, definition.settings, preview);
+          tally_row(action, definition.capabilities, preview);
       // The copy does not show which collections are ledgers, so only the standard one is known.
       would_book = would_book || (planned.size() != known &&
                                   (one.collection == "stock_moves" ||

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/local_date.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/text/damage.hpp"
@@ -191,7 +192,7 @@ void ImportSource::check_text(std::size_t at, const std::string& cell) {
       !text::damage_of(cell).empty())
     note_cell(column.title, cell,
               "looks like a code that a spreadsheet has shortened. It is imported as written");
-  if ((column.is_indexed || is_sheet()) && text::is_local_date(cell))
+  if ((column.is_indexed || is_sheet()) && is_local_date(cell))
     note_cell(column.title, cell,
               column.is_indexed
                   ? "stays text. Write dates such as 2024-01-31, which its index needs"

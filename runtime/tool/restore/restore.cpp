@@ -15,6 +15,7 @@
 
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/operations/restore_steps.hpp"
 #include "runtime/operations/backup/lineage.hpp"
 #include "runtime/operations/backup/restore/undone_log.hpp"
 #include "runtime/record/internal_collections.hpp"
@@ -117,9 +118,10 @@ constexpr const char* effects_of_format_2 =
 std::vector<record::Action> pause_actions(const config::Config& config,
                                           const record::StateReader& view,
                                           const RestorePlan* plan) {
-  if (plan == nullptr) return backup::rest_everything(view, defined_on_host(config));
-  if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined);
-  std::vector<record::Action> actions = backup::rest_everything(view, plan->defined);
+  const backup::RestoreSteps& steps = integration::restore_steps();
+  if (plan == nullptr) return backup::rest_everything(view, defined_on_host(config), steps);
+  if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined, steps);
+  std::vector<record::Action> actions = backup::rest_everything(view, plan->defined, steps);
   if (plan->format == 2)
     for (record::Action& action : actions)
       if (action.kind == record::ActionKind::declare && action.key == integration::hub::effects)
@@ -180,8 +182,9 @@ Result<backup::UndoneLog> review_undone_log(const Run& run, const OpenedSource& 
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   TRY_ASSIGN(const backup::Clusters later, successors_to_read(source, options, plan));
-  backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
-                                                  source.moment, last, later);
+  backup::UndoneLog log =
+      backup::read_undone_log(*source.repository, keys, origin, restored, source.moment, last,
+                              later, integration::restore_steps());
   // All nodes that share a plan file must read the same log, so a temporary error fails the
   // restore.
   if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};

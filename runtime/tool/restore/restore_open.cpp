@@ -13,6 +13,7 @@
 #include "runtime/api/api.hpp"
 #include "runtime/base/assert.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/api/hub_application.hpp"
 #include "runtime/net/http/problem.hpp"
 #include "runtime/net/http/server.hpp"
 #include "runtime/net/tls/digest.hpp"
@@ -163,6 +164,7 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
       node,
       {Errc::forbidden, "this endpoint serves a backup as of " + last_write + " and is read-only"}};
   api::ApiOptions options;
+  options.application = api::hub_application();
   options.auth_enabled = options.metrics = false;
   http::Router router;
   api::add_routes(router, past, run.world.clock, options);

@@ -1,3 +1,3 @@
 mainstay_test(actor_adapter_host_test
   SOURCES adapter_host_test.cpp guarded_adapter_test.cpp
-  DEPENDS mainstay_actors_adapter_host mainstay_api Boost::json)
+  DEPENDS mainstay_actors_adapter_host mainstay_api mainstay_integration_operations Boost::json)

@@ -5,9 +5,12 @@
 
 #include "actors/adapter_host/adapter_metrics.hpp"
 #include "actors/service_host/service_host.hpp"
+#include "runtime/cluster/placement/pause.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/verification.hpp"
+#include "runtime/integration/operations/new_adapter.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
@@ -79,6 +82,7 @@ class AdapterHostTest : public fixtures::ActorTest {
     parts.name = "adapter_host";
     parts.tables = placement::adapters;
     parts.collections = collections();
+    parts.hold_back = integration::rest_new_adapter;
     parts.node = NodeId{1};
     parts.boot = BootId{7};
     parts.cluster = &backend;
@@ -154,6 +158,19 @@ TEST_F(AdapterHostTest, DeclaresPlacesAndRunsAnAdapter) {
                   "mainstay_adapter_messages_total{adapter=\"erp\",result=\"accepted\"} 1"));
   EXPECT_THAT(registry.text(),
               ::testing::HasSubstr("mainstay_adapter_source_up{adapter=\"erp\"} 1"));
+}
+
+TEST_F(AdapterHostTest, ANewAdapterIsPausedAndVerifiedUntilARestoredClusterIsResumed) {
+  backend.declare(placement::services.placed);
+  record::Command pause;
+  pause.actions = placement::pause_all(*backend.state, placement::services, {"backup"});
+  pause.operation = backend.make_operation_id();
+  ASSERT_FALSE(backend.apply(std::move(pause)).refused);
+  start();
+  pass(Millis{1'500});
+  EXPECT_EQ(placed().paused_by, placement::by_restore);
+  EXPECT_EQ(counterpart.fetched, 0);
+  EXPECT_TRUE(integration::verification_of(*backend.state, "erp"));
 }
 
 TEST_F(AdapterHostTest, ACounterpartIsDownOnlyForTheNodeThatRunsItsAdapter) {

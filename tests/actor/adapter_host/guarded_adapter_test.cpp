@@ -3,14 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapter_host {
 namespace {
 
 // An adapter that throws exceptions. For example, it assumes that every document has a customer
 // that is a string.
-class Trusting final : public integration::Adapter, public integration::FindsKeys {
+class Trusting final : public integration::ExtendedAdapter {
  public:
   Result<bool> has_key(const integration::Effect&) override { return true; }
   integration::AdapterTraits traits() const override { return {true, true}; }
@@ -24,7 +24,7 @@ class Trusting final : public integration::Adapter, public integration::FindsKey
 };
 
 TEST(GuardedAdapterTest, ASearchByKeyReachesTheAdapter) {
-  EXPECT_TRUE(knows_key(*guarded(std::make_unique<Trusting>()), {}).value_or(false));
+  EXPECT_TRUE(guarded(std::make_unique<Trusting>())->has_key({}).value_or(false));
 }
 
 TEST(GuardedAdapterTest, BadDataBecomesAnErrorThatParksTheItem) {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace mainstay::adapters {
 
@@ -19,20 +19,21 @@ struct NoticeBoard {
         all.insert(name);
     }
   }
-  void connect(integration::ReportsNotices& adapter) {
-    adapter.take_notice_sink(
-        [this](const std::vector<integration::Notice>& notices, std::string_view kind) {
-          if (!kind.empty())
-            std::erase_if(all, [kind](const std::string& name) { return name.starts_with(kind); });
-          take(notices);
-          return Result<void>{};
-        });
-    adapter.take_notice_reader([this](std::string_view kind) -> Result<std::vector<std::string>> {
+  void connect(integration::ExtendedAdapter& adapter) {
+    const auto sink = [this](const std::vector<integration::Notice>& notices,
+                             std::string_view kind) {
+      if (!kind.empty())
+        std::erase_if(all, [kind](const std::string& name) { return name.starts_with(kind); });
+      take(notices);
+      return Result<void>{};
+    };
+    const auto reader = [this](std::string_view kind) -> Result<std::vector<std::string>> {
       std::vector<std::string> documents;
       for (const std::string& name : all)
         if (name.starts_with(kind)) documents.push_back(name.substr(kind.size() + 1));
       return documents;
-    });
+    };
+    adapter.take_notices({sink, reader});
   }
 
   std::set<std::string> all;  // Each element has the form "<kind> <document>".

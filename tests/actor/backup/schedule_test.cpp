@@ -11,7 +11,7 @@ namespace {
 using ::testing::HasSubstr;
 
 Schedule schedule(const char* text, const char* zone = "Europe/Berlin") {
-  return Schedule::parse(text, integration::find_zone(zone).value()).value();
+  return Schedule::parse(text, find_zone(zone).value()).value();
 }
 WallTime at(const char* text) {
   return time_of(text).value();
@@ -41,7 +41,7 @@ TEST(ScheduleTest, OnceADayWhenSummerTimeBeginsAndEnds) {
 }
 
 TEST(ScheduleTest, WhatIsNoneIsRefused) {
-  const auto zone = integration::find_zone("Z").value();
+  const auto zone = find_zone("Z").value();
   for (const char* text :
        {"", "monday 02:00", "Monday", "Monday 6h", "Monday  02:00", "24:00", "2:00", "02:60",
         "02:00:00", "02:00 Monday", "+2:00", "0s", "59s", "9000h", "6", "never "}) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/cluster/recovery.hpp"
+#include "runtime/integration/operations/restore_steps.hpp"
 #include "runtime/operations/backup/predecessor.hpp"
 #include "runtime/operations/backup/restore/undone_log.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
@@ -176,7 +177,9 @@ TEST_F(UpkeepTest, ARestoreListsOnlyTheDaysThatItNeeds) {
   const backup::Archive archive = backup::read_recent_archive(storage, cluster.id(), sets).value();
   const consensus::Index last = backup::make_plan(archive, {}).value().end.entry;
   EXPECT_GT(last, restored->counters().applied_index);
-  EXPECT_FALSE(backup::read_undone_log(storage, keys, cluster.id(), *restored, {}, last, {}).error);
+  EXPECT_FALSE(backup::read_undone_log(storage, keys, cluster.id(), *restored, {}, last, {},
+                                       integration::restore_steps())
+                   .error);
   EXPECT_EQ(days.size(), 1U);
 }
 

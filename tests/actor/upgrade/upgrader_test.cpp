@@ -15,6 +15,18 @@ namespace {
 
 using upgrade::State;
 
+struct FakeChecks final : upgrade::ApplicationChecks {
+  std::map<std::string, std::string> stalled_adapters(const record::StateReader&,
+                                                      WallTime) const override {
+    return {};
+  }
+  Result<bool> downgrade_records(cluster::Port&, record::ClusterVersion) const override {
+    return has_records_left;
+  }
+
+  bool has_records_left = false;
+};
+
 // Node 1 runs release 0.9.1 and also has 0.9.2 installed. It is the leader of a cluster with node
 // 2.
 class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledReleases {
@@ -42,7 +54,7 @@ class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledRel
     plan.state = state;
     plan.moved = moved;
     put(upgrade::plan_key, to_value(plan));
-    spawn<Upgrader>(Parts{NodeId{1}, &backend, &clock, &metrics, installation.get(),
+    spawn<Upgrader>(Parts{NodeId{1}, &backend, &clock, &metrics, installation.get(), &checks,
                           [this] { ++starts; }, storage});
   }
   void put(const std::string& key, const json::Value& value,
@@ -65,6 +77,7 @@ class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledRel
   api::ManualClock clock;
   api::FakeBackend backend{clock};
   metrics::NodeMetrics metrics{"0.9.1"};
+  FakeChecks checks;
   upgrade::Plan plan;
   std::shared_ptr<storage::SharedState> storage = std::make_shared<storage::SharedState>();
   int starts = 0;
@@ -203,6 +216,20 @@ TEST_F(UpgraderTest, TheLeaderTakesTheClusterToTheVersionThatAllKnow) {
   backend.cluster_view.cluster_version = 6;
   pass(Millis{500});
   EXPECT_EQ(shown().state, State::ended);
+}
+
+TEST_F(UpgraderTest, ADowngradeTakesNoStepUntilTheApplicationHasRewrittenItsRecords) {
+  upgrade::Host unconverted{.node = 2, .release = "0.9.1"};
+  unconverted.stored = 99;
+  put(upgrade::node_key(2), to_value(unconverted));
+  checks.has_records_left = true;
+  begin(State::lowering, 0);
+  pass(Millis{2'000});
+  EXPECT_EQ(shown().why, "");
+  checks.has_records_left = false;
+  pass(Millis{600});
+  EXPECT_EQ(shown().why,
+            "the downgrade is waiting for a node to convert its data to the older format");
 }
 
 TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {

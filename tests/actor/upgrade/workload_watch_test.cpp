@@ -6,6 +6,7 @@
 #include "runtime/cluster/placement/rows.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
+#include "runtime/integration/operations/upgrade_checks.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/api/fake_backend.hpp"
 
@@ -27,7 +28,8 @@ class WorkloadWatchTest : public ::testing::Test {
         1, "b", false, {{"audit", "mine", "h", true, state, "", {0, stuck}}}, {}};
     apply(record::single(record::put_action(tables->nodes, "1", to_value(*tables, row))));
     for (; seconds > 0; --seconds, clock.passed += Millis{1'000})
-      if (auto update = watch.observe(*backend.state, plan, clock.monotonic(), clock.wall()))
+      if (auto update = watch.observe(*backend.state, plan, integration::upgrade_checks(),
+                                      clock.monotonic(), clock.wall()))
         apply(*std::move(update));
   }
   void upgrade_node() {

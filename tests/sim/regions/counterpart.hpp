@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/sim/regions/site.hpp"
 
 namespace mainstay::sim::regions {
@@ -16,7 +16,7 @@ namespace mainstay::sim::regions {
 // Thrown from a call to simulate that the calling worker dies before the response arrives.
 struct KilledInCall {};
 
-class Counterpart final : public integration::Adapter {
+class Counterpart final : public integration::ExtendedAdapter {
  public:
   // With `uses_revisions`, the outbound operations of an order are keyed by the order and a
   // revision number. Otherwise, they are keyed by the order and its state.

@@ -5,24 +5,28 @@
 import argparse
 import pathlib
 import re
+import shutil
 import sys
 import unittest
 
 from tests.compat.declarations import upgrade_directory
 from tests.compat.headers import listed_headers
 from tests.compat.releases import PREVIOUS, unpack_source
+from tests.system.crash_kit.kit import CrashKit
 from tests.system.install.package import Package, run
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
+from tests.system.lab.process import wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 HERE = pathlib.Path("tests/system/install")
 HEADERS_MAX = 45
 GCC = "-DCMAKE_CXX_COMPILER=g++"
-FILES = ("bin/mainstayd", "bin/mainstay", "bin/mainstay-crash-kit", "share/mainstay/mainstayd.example.toml",
+FILES = ("bin/mainstayd", "bin/mainstay", "bin/mainstay-torture", "bin/mainstay-crash-kit", "share/mainstay/mainstayd.example.toml",
          "share/mainstay/examples/adapters/tryton/erp.toml", "share/mainstay/examples/adapters/tryton/erp_moved.json",
          "share/mainstay/examples/adapters/edi/samples/850.edi", "share/mainstay/examples/adapters/sap/samples/MATMAS_1.xml",
          "share/mainstay/examples/adapters/postgres/wms_schema.sql", "share/mainstay/schemas/peer.capnp", "share/doc/mainstay/LICENSE")
+RECONCILE = '[[reconcile]]\nname = "lines"\nmapping = "line.json"\ncollection = "lines"\nevery = "500ms"\nsettle = "500ms"\n'
 
 
 def files_in(folder):
@@ -85,6 +89,40 @@ class InstallTest(unittest.TestCase):
         self.check_consumer(HERE / "consumer")
         self.check_adapter_page(HERE / "page_example.py", self.prefix / "share/doc/mainstay/writing-an-adapter.md")
 
+    def test_an_adapter_with_a_backfill_a_reconciliation_and_a_capability(self) -> None:
+        library = self.package.build(HERE / "consumer", "line_printer") / "libline_printer.so"
+        place = self.directory()
+        definition = shutil.copytree(HERE / "consumer", place / "source") / "line-printer.toml"
+        definition.write_text(definition.read_text(encoding="utf-8") + RECONCILE, encoding="utf-8")
+        kit = CrashKit(place, definition, place / "source/line_printer_counterpart.py", self.prefix, library)
+        self.addCleanup(kit.stop)
+
+        def rows(collection: str, state: str) -> dict[str, dict]:
+            records = kit.pages(f"/v1/collections/{collection}/records?")
+            return {key: record["value"] for key, record in records if record["value"].get("state") == state}
+
+        kit.start()
+        wait_until(kit.books.happened, 60, "a printed line")
+        for _ in range(3):
+            kit.kill()
+        verdict = kit.finish(120)
+        self.assertTrue(verdict.exact, verdict.lines)
+
+        checked = kit.cluster.run_tool("adapter", "check", place / "adapters/line-printer.toml", check=False).stdout
+        self.assertRegex(checked, r"ok +output file: no problem found")
+        self.assertRegex(checked, r"ok +source of line: \d+ messages?, 0 rejected")
+
+        answer = kit.client.request("POST", "/v1/adapters/line-printer/backfill", "{}")
+        self.assertLess(answer.status, 300, answer.body)
+        command = f"line-printer/{answer.json()['command']}"
+        wait_until(lambda: command in rows("hub-commands", "done"), 60, "the end of the backfill")
+        self.assertEqual({1}, set(kit.versions().values()), "the backfill has changed a record")
+
+        # Only a reconciliation notices that a line has changed after it was read.
+        incoming = kit.counterpart.incoming
+        incoming.write_text(incoming.read_text(encoding="utf-8").replace("line-1\n", "changed\n", 1), encoding="utf-8")
+        wait_until(lambda: "line-printer/lines/changed" in rows("hub-discrepancies", "open"), 60, "the discrepancy")
+
     def test_a_rebuilt_adapter_or_service_gets_its_own_variables(self):
         """The loader binds a unique symbol, which nm marks with u, to the first build of the library that a node has loaded."""
         built = self.package.build(HERE / "inline_variable", options=[GCC])
@@ -98,6 +136,18 @@ class InstallTest(unittest.TestCase):
                            for file in (built / "libline_printer.so", self.prefix / "bin/mainstayd"))
         self.assertIn("libstdc++.so.6", adapter)
         self.assertEqual(set(), adapter - daemon)
+
+    def test_the_tryton_library_is_installed_for_this_release(self):
+        daemon = self.prefix / "bin/mainstayd"
+        library = self.prefix / "lib/mainstay/releases" / run(daemon, "--version").strip() / "adapter-libraries/libtryton.so"
+        needed, present = (set(re.findall(r"(\S+) =>", run("ldd", file))) for file in (library, daemon))
+        self.assertEqual(set(), needed - present)
+        place = self.directory()
+        shutil.copytree(self.prefix / "share/mainstay/examples/adapters/tryton", place / "adapters")
+        (place / "adapters/erp.password").write_text("secret\n", encoding="utf-8")
+        node = f'[node]\nid = 1\n[data]\ndirectory = "{place}/data"\n[adapters]\ndirectory = "{place}/adapters"\n'
+        (place / "node.toml").write_text(node, encoding="utf-8")
+        self.check_configuration(place / "node.toml")
 
     def test_a_gcc_project_can_run_clang_tidy(self):
         options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy-22;--checks=-*,bugprone-use-after-move"]

@@ -22,4 +22,6 @@ target_compile_definitions(mainstayd-lab PRIVATE MAINSTAY_VERSION="${PROJECT_VER
 target_link_libraries(mainstayd-lab PRIVATE mainstay_daemon_program PkgConfig::LMDB)
 mainstay_use_pch(mainstayd-lab runtime speed)
 mainstay_link_first(mainstayd-lab ${MAINSTAY_REQUEST_LAYERS})
+# The program is not in bin/, so it finds the shipped adapters only beside itself.
+file(CREATE_LINK ${CMAKE_BINARY_DIR}/${MAINSTAY_SHIPPED_ADAPTERS_DIR} ${CMAKE_CURRENT_BINARY_DIR}/adapter-libraries SYMBOLIC)
 mainstay_system_test(system_lab_test MODULE tests.system.lab.lab_test LABELS system)

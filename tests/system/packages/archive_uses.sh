@@ -6,6 +6,7 @@ export PATH="$1/bin:/usr/bin:/bin"
 cd "$(mktemp -d)"
 
 mainstay demo --exit --orders 10
+mainstay torture --dry-run --seed 9 | grep -x "seed 9"
 
 mkdir -p adapters files/in services/actors
 cp "$1/share/mainstay/actor/python/mainstay_actor.py" services/actors

@@ -65,6 +65,13 @@ job main_job
 say "the demo, as an ordinary user"
 as_user env -C / mainstay demo --exit --orders 4 --port 0
 
+say "torture, before and after its package is installed"
+[[ $(mainstay torture --dry-run 2>&1 || true) == *'Install the package mainstay-torture'* ]]
+apt install "$packages"/mainstay-torture_*.deb
+verdict=$(as_user env -C /tmp mainstay torture --minutes 0.1 --seed 9 --loopback --in-time 0 --directory torture)
+[[ $verdict == *': PASS'* && $verdict != *'left out: disk faults'* ]]
+apt purge mainstay-torture
+
 say "the manual's actors in Python and C++, as an ordinary user"
 as_user python3 -m tests.system.packages.actor_job python
 apt install "$packages"/mainstay-dev_*.deb g++ make

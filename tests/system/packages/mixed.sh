@@ -7,7 +7,7 @@ top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
 . "$top/.ci/setup.sh"
 [ $# = 2 ] || [ $# = 3 ] || die "usage: mixed.sh DEBIAN-12-PACKAGES DEBIAN-13-PACKAGES [MINUTES]"
 [ "$(id -u)" = 0 ] || die "Run mixed.sh as root."
-archive=("$1"/mainstay-*-linux-*.tar.gz) packages=("$2"/mainstay_*+debian13_*.deb "$2"/mainstay-[0-9]*+debian13_*.deb)
+archive=("$1"/mainstay-*-linux-*.tar.gz) packages=("$2"/mainstay{_,-[0-9],-torture_}*+debian13_*.deb)
 for file in "${archive[@]}" "${packages[@]}"; do [ -f "$file" ] || die "There is no $file. Run release/make on that system first."; done
 
 root=$(mktemp -d /var/tmp/mainstay-mixed.XXXXXX)

@@ -122,10 +122,33 @@ class TortureTest(unittest.TestCase):
 
     def install_in(self, name):
         build, prefix = self.tool.parent.parent, pathlib.Path(self.home) / name
-        for file in ("bin/mainstay", "bin/mainstayd", "lib/mainstay/mainstay_torture_hook.so"):
+        for file in ("bin/mainstay", "bin/mainstay-torture", "bin/mainstayd", "lib/mainstay/mainstay_torture_hook.so"):
             (prefix / file).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(build / file, prefix / file)
         self.tool = prefix / "bin" / "mainstay"
+
+    def test_without_its_program_the_tool_says_how_to_get_it(self):
+        self.install_in("opt")
+        self.tool.with_name("mainstay-torture").unlink()
+        for words in (["torture"], ["upgrade", "exercise", "--from", "this", "--to", "this"]):
+            run = self.run_words([str(self.tool), *words, "--json"])
+            self.assertNotEqual(run.returncode, 0)
+            problem = json.loads(run.stderr)
+            self.assertEqual(problem["error"], "not_found")
+            self.assertIn("Install the package mainstay-torture", problem["message"])
+            self.assertIn("--target mainstay-torture", problem["message"])
+            self.assertIn("--seed", self.run_words([str(self.tool), *words, "--help"]).stdout)
+
+    def test_the_tool_and_the_program_take_the_same_options(self):
+        program = str(self.tool.with_name("mainstay-torture"))
+        shared = ["--seed=7", "--minutes", "1", "--directory", "", "--loopback", "--plan", "--json"]
+        for command, own, options in ((["torture"], [], ["--fault", "kill,freeze", "--fault", "long stop", "--nodes", "5"]),
+                                      (["upgrade", "exercise"], ["exercise"], ["--from", "this", "--to", "this"])):
+            direct = self.run_words([program, *own, *options, *shared])
+            self.assertEqual(direct.returncode, 0, direct.stderr)
+            self.assertTrue(json.loads(direct.stdout)["faults"])
+            self.assertEqual(self.run_words([str(self.tool), *command, *options, *shared]).stdout, direct.stdout)
+        self.assertEqual(self.run_words([program, "--zones", "exercise", "--from", "this", "--to", "this", "--plan"]).returncode, 2)
 
     def test_the_fault_library_loads_from_a_path_with_a_space(self):
         self.install_in("opt dir")

@@ -77,7 +77,8 @@ TEST_F(AccessTest, WithoutATokenNothingButHealthIsServed) {
       if (const auto at = target.find(name); at != std::string::npos)
         target.replace(at, std::string_view{name}.size(), value);
     const auto response = ask(route.method, target);
-    const bool open = find_access(route.method, route.pattern)->role == Role::open;
+    const bool open =
+        find_access(*hub_application(), route.method, route.pattern)->role == Role::open;
     EXPECT_EQ(response.status == 401, !open) << route.pattern;
     if (!open) {
       EXPECT_EQ(problem_of(response), "unauthorized") << route.pattern;
@@ -180,7 +181,7 @@ TEST_F(AccessTest, ANodeWithoutAClusterTellsWhoItIsAndNothingElse) {
 
 TEST_F(AccessTest, EveryRowOfTheTableIsARoute) {
   std::size_t routes = router.routes().size();
-  EXPECT_EQ(access_table().size(), routes);
+  EXPECT_EQ(access_table(*hub_application()).size(), routes);
 }
 
 // Checks every role against every route. A role may use the routes that require it or a lower role,
@@ -191,7 +192,7 @@ TEST_F(AccessTest, RolesAreALadder) {
       {Role::writer, token("writer00", Role::writer)},
       {Role::operating, token("operator", Role::operating)},
       {Role::admin, token("admin000", Role::admin)}};
-  for (const Access& row : access_table()) {
+  for (const Access& row : access_table(*hub_application())) {
     if (row.role == Role::open) continue;
     std::string target{row.pattern};
     for (const auto& [name, value] : {std::pair{"{collection}", "orders"},

@@ -177,10 +177,11 @@ class ContractTest : public testing::Test {
       given.call_actor = [](const wire::ActorCall& call, MonotonicTime, bool, const auto& done) {
         done(wire::ActorReply{{}, call.body});
       };
-      given.show_definition = [](const std::string&) {
+      HubOptions files{.adapters = hub_definitions};
+      files.show_definition = [](const std::string&) {
         return json::parse(R"({"hash":"1f","definition":{"kind":"file"},"mappings":{}})").value();
       };
-      given.test_sample = [](const SampleFile&, const auto& done) {
+      files.test_sample = [](const SampleFile&, const auto& done) {
         done(
             json::parse(R"({"ignored":true,"complete":true,"tested":0,"failed":0,"messages":[]})"));
       };
@@ -188,10 +189,10 @@ class ContractTest : public testing::Test {
         done(json::parse(
             R"({"node":1,"channels":[{"channel":"mail","delivered":true,"problem":""}]})"));
       };
-      return given;
+      return with_hub(std::move(files), std::move(given));
     }
 
-    Node() : ApiFixture{with_actors_and_alerts(with_definitions())} {
+    Node() : ApiFixture{with_actors_and_alerts(without_auth())} {
       backend.declare("orders", R"({"indexes":[{"name":"by-item","pointer":"/item"}]})");
       backend.declare("stock",
                       R"({"kind":"ledger","ledger":{"dimensions":["item","lot","location","unit"],)"
@@ -435,7 +436,7 @@ TEST_F(ContractTest, TheBoundsOfADeclarationAreExact) {
 
 TEST_F(ContractTest, NeededRolesAreAsTold) {
   for (const Operation& operation : operations()) {
-    const Access* access = find_access(operation.method, operation.path);
+    const Access* access = find_access(*hub_application(), operation.method, operation.path);
     ASSERT_NE(access, nullptr) << operation.text();
     EXPECT_EQ(member(*operation.value, "x-role").text(), to_string(access->role))
         << operation.text();

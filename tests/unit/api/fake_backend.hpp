@@ -14,6 +14,7 @@
 
 #include "runtime/api/access.hpp"
 #include "runtime/api/api.hpp"
+#include "runtime/integration/api/hub_application.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -268,8 +269,14 @@ class Recorder final : public http::Exchange {
   std::deque<std::function<void()>> posted;
 };
 
+// The tests serve the hub's routes too, as a node does.
+inline ApiOptions with_hub(HubOptions given = {}, ApiOptions options = {}) {
+  options.application = hub_application(std::move(given));
+  return options;
+}
+
 inline ApiOptions without_auth() {
-  ApiOptions options;
+  ApiOptions options = with_hub();
   options.auth_enabled = false;
   return options;
 }
@@ -277,7 +284,7 @@ inline ApiOptions without_auth() {
 inline constexpr const char* a1 = "/v1/collections/orders/records/A-1";
 
 inline ApiOptions with_auth(std::string_view bootstrap_token) {
-  ApiOptions options;
+  ApiOptions options = with_hub();
   options.bootstrap_token_hash = hash_of_token(bootstrap_token);
   return options;
 }

@@ -89,7 +89,8 @@ inline integration::DefinitionsPtr hub_definitions() {
                                {"mapping":"in.json","messages":"states","newer":"arrival"}}}})"},
         std::pair{"erp",
                   R"({"kind":"json","export":[{"collection":"orders","mapping":"out.json"}]})"}}) {
-    auto definition = integration::parse_definition(name, json::parse(text).value(), read);
+    auto definition =
+        integration::parse_definition(name, json::parse(text).value(), read, *all->kinds);
     ASSERT_MSG(definition.has_value(), definition.error().message.c_str());
     all->usable.push_back(
         std::make_shared<const integration::AdapterDefinition>(*std::move(definition)));
@@ -98,8 +99,7 @@ inline integration::DefinitionsPtr hub_definitions() {
 }
 
 inline ApiOptions with_definitions(ApiOptions options = without_auth()) {
-  options.adapters = hub_definitions;
-  return options;
+  return with_hub({.adapters = hub_definitions}, std::move(options));
 }
 
 // Stores a row of every kind for adapter wms, which is assigned to node 3. Adapter erp is defined

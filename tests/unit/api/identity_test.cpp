@@ -47,7 +47,7 @@ TEST_F(IdentityTest, GrantsAreCheckedForTheCollectionThatIsAskedAbout) {
 // grant is missing.
 TEST_F(IdentityTest, ThePermissionsAgreeWithEveryHandler) {
   const std::regex capture{R"(\{[a-z]+\})"};
-  for (const Access& access : access_table()) {
+  for (const Access& access : access_table(*hub_application())) {
     const std::string pattern{access.pattern};
     const std::string route = std::string{to_string(access.method)} + " " + pattern;
     const std::string target = std::regex_replace(

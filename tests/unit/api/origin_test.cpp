@@ -17,7 +17,7 @@ class OriginTest : public testing::Test, protected ApiFixture {
 
 TEST_F(OriginTest, AnotherPageCanUseNoRouteThatChangesSomething) {
   const Fields page{{"Origin", "http://plant:8080"}, {"Sec-Fetch-Site", "same-site"}};
-  for (const Access& row : access_table())
+  for (const Access& row : access_table(*hub_application()))
     EXPECT_EQ(ask(row.method, std::string{row.pattern} + "?x=1", "", page).status == 403,
               row.method != http::Method::get)
         << row.pattern;

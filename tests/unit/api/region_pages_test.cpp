@@ -48,7 +48,7 @@ TEST_F(RegionPagesTest, OnlyTheLinkAndAnUnlimitedAdminReadPages) {
 }
 
 TEST_F(RegionPagesTest, TheLinksTokenCanDoNothingElse) {
-  for (const Access& access : access_table()) {
+  for (const Access& access : access_table(*hub_application())) {
     if (access.role == Role::open || access.role == Role::region) continue;
     std::string target{access.pattern};
     std::erase_if(target, [](char c) { return c == '{' || c == '}'; });

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace mainstay::integration {
+namespace mainstay {
 namespace {
 
 using namespace std::chrono_literals;
@@ -24,6 +24,12 @@ TEST(Zones, OrAnOffsetForGood) {
   EXPECT_EQ(find_zone("UTC").value()->offset_at(sys_days{day}), 0h);
 }
 
+TEST(Zones, AnOffsetHasTwoDigitsInEachPart) {
+  for (const char* text : {"+02", "+0200", "+02:00"}) EXPECT_EQ(offset_of(text).value(), 2h);
+  for (const char* text : {"+2", "+02:", "+020", "+19:00", "+02:60", "+02:00 "})
+    EXPECT_FALSE(offset_of(text)) << text;
+}
+
 TEST(Zones, WhatIsNoneIsRefused) {
   EXPECT_EQ(find_zone("Europe/Berln").error().message,
             "there is no time zone 'Europe/Berln' on this machine. Use a name such as "
@@ -37,4 +43,4 @@ TEST(Zones, WhatIsNoneIsRefused) {
 }
 
 }  // namespace
-}  // namespace mainstay::integration
+}  // namespace mainstay

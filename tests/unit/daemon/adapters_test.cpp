@@ -77,6 +77,9 @@ TEST_F(DaemonAdaptersTest, ADefinitionWithALibraryIsLoaded) {
   const auto loaded = (*files)->poll();
   ASSERT_EQ(loaded->usable.size(), 1u);
   EXPECT_EQ(loaded->usable[0]->name, "printer");
+  EXPECT_TRUE(loaded->usable[0]->capabilities.message("line").can_be_sampled);
+  const OneAdapter one = read_adapter(directory + "/printer.toml").value();
+  EXPECT_TRUE(one.definition.capabilities.message("line").can_be_sampled);
   integration::AdapterContext context;
   context.settings = loaded->usable[0]->settings;
   EXPECT_TRUE(loaded->kinds->make("line-printer", context));
@@ -95,6 +98,8 @@ TEST_F(DaemonAdaptersTest, MistakesAreNamedWithTheFile) {
         "kind = \"x\"\nlibrary = \"/none.so\"\n[source]\ntypes = {l = {mapping = \"m.json\", "
         "messages = \"events\"}}\n");
   EXPECT_THAT(refusal(), HasSubstr("'/none.so' cannot be loaded"));
+  write("printer.toml", "kind = \"x\"\nlibrary = \"/none.so\"\n");
+  EXPECT_THAT(refusal(), testing::ContainsRegex("nothing to do.*'/none.so' cannot be loaded"));
   EXPECT_THAT(AdapterFiles::open(directory + "/none", clock).error().message,
               HasSubstr("cannot be read"));
 }

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/integration/hub/letters/letter_counter.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 
 namespace mainstay::daemon {

@@ -10,6 +10,12 @@ mainstay_test(hub_test
     hub/outbound/reused_keys_test.cpp hub/outbound/revisions_test.cpp hub/trace/trace_test.cpp hub/trace/trace_files_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
+# All tests of this folder share one program, and with it built_in_kinds.cpp.
+mainstay_test(hub_capabilities_test SOURCES capabilities_test.cpp
+  DEPENDS mainstay_integration mainstay_actors_adapters_edi mainstay_actors_adapters_file mainstay_actors_adapters_http
+    mainstay_actors_adapters_mqtt mainstay_actors_adapters_odbc mainstay_actors_adapters_postgres)
+target_sources(hub_tests PRIVATE hub/built_in_kinds.cpp)
+
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)
 
 mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp hub/order_references_test.cpp
@@ -44,12 +50,14 @@ mainstay_test(hub_remap_test SOURCES hub/remap/source_remap_test.cpp hub/inbound
 
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
+mainstay_test(hub_operations_test SOURCES operations/restore_steps_test.cpp DEPENDS mainstay_backup mainstay_integration_operations)
+
 mainstay_test(mapping_test
   SOURCES
     canonical/collections_test.cpp canonical/item_units_test.cpp canonical/lattice_test.cpp canonical/origin_test.cpp
     canonical/relations_test.cpp mapping/dates_test.cpp mapping/exact_test.cpp mapping/list_merge_test.cpp mapping/mapping_test.cpp
     mapping/name_id_test.cpp mapping/names_test.cpp mapping/number_test.cpp mapping/own_units_test.cpp mapping/shape_test.cpp
-    mapping/signs_test.cpp mapping/text_test.cpp ../base/time_zone_test.cpp hub/name_clashes_test.cpp
+    mapping/signs_test.cpp mapping/text_test.cpp hub/name_clashes_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
 
 # The mutation gate of the hub (`./check --mutants`). The layer itself comes last, for its generated sources.

@@ -11,6 +11,7 @@ mainstay_test(sys_test
     memory_file_test.cpp
     memory_test.cpp
     page_loader_test.cpp
+    process_test.cpp
     program_test.cpp
     random_test.cpp
     reachable_test.cpp

@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace mainstay::torture {
+namespace mainstay::sys {
 namespace {
 
 class ProcessTest : public ::testing::Test {
@@ -60,4 +60,4 @@ TEST_F(ProcessTest, AMissingProgramIsAnError) {
 }
 
 }  // namespace
-}  // namespace mainstay::torture
+}  // namespace mainstay::sys

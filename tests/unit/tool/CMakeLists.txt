@@ -17,7 +17,8 @@ mainstay_test(collect_test SOURCES doctor/collect_test.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_store Boost::json PkgConfig::ARCHIVE)
 mainstay_test(backup_command_test
               SOURCES backup/backup_test.cpp drill/drill_test.cpp restore/restore_open_test.cpp restore/restore_plan_test.cpp
-                      restore/restore_test.cpp backup/backup_context_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/replication/store/store_fixture.cpp
+                      restore/restore_test.cpp backup/backup_context_test.cpp
+                      ${CMAKE_SOURCE_DIR}/tests/unit/replication/store/store_fixture.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_store mainstay_wire)
 mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_test.cpp cluster/safe_stop_test.cpp cluster/upgrade_test.cpp
              DEPENDS mainstay_tool mainstay_api Boost::json)

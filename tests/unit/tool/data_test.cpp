@@ -153,7 +153,7 @@ class TokenTest : public testing::Test {
                     {{"MAINSTAY_ENDPOINTS", node_->address()}, {"MAINSTAY_TOKEN", token}});
   }
   void start(const std::string& bootstrap_hash) {
-    api::ApiOptions options;
+    api::ApiOptions options = api::with_hub();
     options.bootstrap_token_hash = bootstrap_hash;
     node_ = std::make_unique<FakeNode>(options);
   }

@@ -37,7 +37,7 @@ class FakeNode {
     server = std::move(started.value());
   }
   static api::ApiOptions without_tokens() {
-    api::ApiOptions options;
+    api::ApiOptions options = api::with_hub();
     options.auth_enabled = false;
     return options;
   }

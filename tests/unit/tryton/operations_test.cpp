@@ -1,6 +1,6 @@
 // Tests the data that each outbound operation leaves in the ERP. Every test also runs with lost
 // responses.
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/unit/tryton/operations_fixture.hpp"
 
 namespace mainstay::adapters::tryton {

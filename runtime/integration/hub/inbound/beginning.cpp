@@ -1,18 +1,16 @@
 // Beginning is a Review, which is a background task that reads all past messages of the source page
 // by page. `parts_` gives it the adapter, the definition and the cluster port.
 //
-// The functions below depend on the kind of source. marks_rows() is true if the adapter fetches
-// only pending rows and marks them as done. consumes_messages() is true if the source keeps no
-// messages after they are read. remembered_ever() looks for any trace of a message in the hub.
-// is_recovery() identifies the resync that follows a restore or a take-over.
+// remembered_ever() looks for any trace of a message in the hub. is_recovery() identifies the
+// resync that follows a restore or a take-over.
 #include "runtime/integration/hub/inbound/beginning.hpp"
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
@@ -54,8 +52,8 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
   // start. That proves nothing, because releases before cluster version 5 wrote no such entry when
   // an operator set a position. The list is therefore assumed to be needed for every source that
   // marks or keeps its processed rows.
-  return marks_rows(definition, type) ||
-         (definition.kind == "postgres" && !consumes_messages(definition, type));
+  const Reading reading = definition.capabilities.message(type).reading;
+  return reading == Reading::marks || reading == Reading::keeps;
 }
 
 bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
@@ -73,8 +71,7 @@ std::vector<record::Action> Beginning::moved() const {
   const AdapterDefinition& definition = parts_.definition;
   std::vector<record::Action> actions;
   for (const auto& [type, mapping] : definition.source->types)
-    if (definition.kind == "postgres" || reads_files(definition) ||
-        poll_of(definition, type) != nullptr)
+    if (definition.capabilities.message(type).lists_skipped)
       actions.push_back(put_old_rows(definition.name, type, false));
   return actions;
 }
@@ -84,16 +81,15 @@ void Beginning::leave_out(const record::StateReader& view, const CommandRow& swe
   const AdapterDefinition& definition = parts_.definition;
   const auto keeps = [&](Incoming& incoming) {
     const RawMessage& message = incoming.message;
+    const bool is_marked = definition.capabilities.message(message.type).reading == Reading::marks;
     // A resync that an operator requests also imports the rows before a manually set position.
-    if (!is_recovery(sweep) && !marks_rows(definition, message.type)) return true;
+    if (!is_recovery(sweep) && !is_marked) return true;
     if (!was_never_read(view, definition, message)) return true;
     if (precedes_beginning(view, definition.name, message)) return false;
     bool may_be_old = lacks_old_rows(view, definition, message.type);
     // Nothing shows that the adapter ever ran ("unstarted"), so the table's whole history would
     // become dead letters. The resync ends with a lost period for such a table instead.
-    if (may_be_old && json::flag_at(sweep.arguments, "unstarted") &&
-        marks_rows(definition, message.type))
-      return false;
+    if (may_be_old && json::flag_at(sweep.arguments, "unstarted") && is_marked) return false;
     // The row may also predate the adapter's first start if the list of such rows has its ID with
     // other content.
     scan_rows(view, hub::states, old_id_prefix(definition.name, message),

@@ -4,9 +4,9 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {

@@ -29,7 +29,6 @@
 #include "runtime/integration/hub/inbound/rejections.hpp"
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 #include "runtime/integration/hub/inbound/vanished.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -90,8 +89,8 @@ std::optional<MissingFact> missing_offset(const record::StateReader& view, const
 
 }  // namespace
 
-Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, Adapter& adapter,
-               cluster::Port& port)
+Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch,
+               ExtendedAdapter& adapter, cluster::Port& port)
     : definition_{definition},
       epoch_{epoch},
       adapter_{adapter},
@@ -171,7 +170,7 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   plan.parts.clear();
   // Determine the trace ID and the records that the message would have written. With these, a later
   // message about the same records can resolve the dead letter.
-  Mapped names = kind == LetterClass::unparsable && !reads_files(definition_)
+  Mapped names = kind == LetterClass::unparsable && !definition_.capabilities.exchanges_files
                      ? Mapped{}
                      : names_of(message, plan.inbox.at);
   if (plan.inbox.trace.empty())
@@ -255,8 +254,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   const bool is_mapped = type != definition_.source->types.end();
   if (is_mapped) plan.inbox.mapping = type->second->label();
   if (message.content_type == vanished_content) return plan_vanished(view, incoming, plan);
-  if (const auto* holder = dynamic_cast<const HoldsMessages*>(&adapter_))
-    if (auto fact = holder->missing_for(message)) return hold(incoming, *std::move(fact), plan);
+  if (auto fact = adapter_.missing_for(message)) return hold(incoming, *std::move(fact), plan);
   // The message is decoded even if it has no mapping, because a decoding error is the more useful
   // reason.
   auto documents = adapter_.decode(message);
@@ -281,7 +279,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     if (plan.inbox.trace.empty())
       plan.inbox.trace = beginning_of(mapped->trace, limits::record_key_bytes_max);
     plan.unmapped = plan.unmapped || !mapped->unmapped.empty();
-    if (definition_.kind == "edi" && !incoming.is_of_past())
+    if (definition_.capabilities.is_trading_partner && !incoming.is_of_past())
       std::ranges::move(notices_of_unmapped(message, *mapped), std::back_inserter(plan.notices));
     if (auto fact = missing_offset(view, mapping, *mapped))
       return hold(incoming, *std::move(fact), plan);

@@ -27,10 +27,9 @@
 #include <vector>
 
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/letters/open_letters.hpp"
 #include "runtime/integration/hub/move_check.hpp"
@@ -86,7 +85,7 @@ struct LateUpdate;
 
 class Intake {
  public:
-  Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, Adapter& adapter,
+  Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, ExtendedAdapter& adapter,
          cluster::Port& port);
 
   // Updates the cached dead letters, which determine the blocked ordering keys and the due retries.
@@ -182,7 +181,7 @@ class Intake {
   // blocks the message.
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
             std::string barrier = {}, std::string missing = {});
-  // Like park(), but the dead letter waits for a declaration (holds.hpp).
+  // Like park(), but the dead letter waits for a declaration (MissingFact).
   void hold(const Incoming& incoming, MissingFact fact, Plan& plan);
   // Resolves the message's own dead letter, and the older ones that the message makes obsolete.
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
@@ -194,7 +193,7 @@ class Intake {
   void reject(const Incoming& incoming, const Error& error, Plan& plan);
   // These two functions return the records that a message or a dead letter would write, even if the
   // message is invalid.
-  Mapped names_of(RawMessage message, const std::string& at);
+  Mapped names_of(const RawMessage& message, const std::string& at);
   std::vector<MappedRecord> records_of(const LetterRow& letter);
   // Returns whether the planned message makes this older dead letter obsolete.
   bool is_superseded(const record::StateReader& view, const Incoming& incoming, const Plan& plan,
@@ -224,7 +223,7 @@ class Intake {
 
   const AdapterDefinition& definition_;
   const AdapterEpoch& epoch_;
-  Adapter& adapter_;
+  ExtendedAdapter& adapter_;
   cluster::Port& port_;
   SourceCounts counts_;
   OpenLetters letters_;

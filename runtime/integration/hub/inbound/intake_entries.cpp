@@ -5,10 +5,9 @@
 // An entry has a quantity, dimensions such as the item and location, and free-form `data`. The
 // field `origin` in `data` names the system and the message that produced the entry.
 #include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 
@@ -51,9 +50,10 @@ bool Intake::repeats_entry(const Incoming& incoming, const Value& stored, const 
   // - The ID matches, the source is not a file, and the message was polled or read again on
   //   request. Such a message also gets a new version when the definition selects other fields.
   // - The entry has no origin ID, and the message is read again on request.
-  const bool is_same_item = id.empty() ? incoming.is_of_past()
-                                       : id == message.id && !reads_files(definition_) &&
-                                             (incoming.is_of_past() || only_polls(definition_));
+  const bool is_same_item =
+      id.empty() ? incoming.is_of_past()
+                 : id == message.id && !definition_.capabilities.exchanges_files &&
+                       (incoming.is_of_past() || definition_.capabilities.only_polls());
   return is_same_item && !contradicts_data(stored, read);
 }
 

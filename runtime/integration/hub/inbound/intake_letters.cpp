@@ -8,13 +8,11 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/authors.hpp"
-#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
@@ -48,14 +46,12 @@ bool replaces_record(const MappedRecord& later, const MappedRecord& parked) {
 
 // Returns the keys of the records that a message would write, even if the message is invalid. The
 // list is empty if some document yields no keys.
-Mapped Intake::names_of(RawMessage message, const std::string& at) {
+Mapped Intake::names_of(const RawMessage& message, const std::string& at) {
   const auto type = definition_.source->types.find(message.type);
   if (type == definition_.source->types.end()) return {};
-  if (definition_.kind == "file" && message.content_type.starts_with("text/csv"))
-    message.content_type = keys_only_content;
   Mapped all;
   bool is_readable = true;
-  for (const Value& document : adapter_.decode(message).value_or(std::vector<Value>{})) {
+  for (const Value& document : adapter_.decode_leniently(message).value_or(std::vector<Value>{})) {
     MapContext context = context_of(epoch_.adapter, message, at);
     Mapped one = names_in(*type->second, document, context);
     // The rows of a file have the IDs "<file>#<row>". Mapping the document again as row 0 shows
@@ -78,8 +74,9 @@ Mapped Intake::names_of(RawMessage message, const std::string& at) {
 // Returns the records that a dead letter's message would write. They are needed only for a dead
 // letter that a later file can supersede, so the list is empty for any other.
 std::vector<MappedRecord> Intake::records_of(const LetterRow& letter) {
-  if (!reads_files(definition_) || definition_.source->order != SubjectOrder::latest ||
-      !letter.has_whole_body() || letter.barrier == skipped_barrier)
+  if (!definition_.capabilities.exchanges_files ||
+      definition_.source->order != SubjectOrder::latest || !letter.has_whole_body() ||
+      letter.barrier == skipped_barrier)
     return {};
   return names_of({letter.id, letter.version, letter.type, letter.subject, letter.content_type,
                    letter.body},
@@ -107,7 +104,7 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
   // The dead letter stands for a whole file that could not be read.
   if (row.content_type == unreadable_content)
     return (row.id == id || row.id == file_in(id)) && supersedes(plan.inbox, row);
-  if (!reads_files(definition_) || MUTANT(rule_letter_closed_by_position))
+  if (!definition_.capabilities.exchanges_files || MUTANT(rule_letter_closed_by_position))
     return row.id == id && supersedes(plan.inbox, row);
   const auto is_replaced = [&](const MappedRecord& parked) {
     const auto later = plan.named.find({parked.collection, parked.key});

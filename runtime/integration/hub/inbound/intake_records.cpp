@@ -25,6 +25,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
@@ -32,10 +33,8 @@
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/inbound/removals.hpp"
 #include "runtime/integration/hub/inbound/rereading.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 #include "runtime/integration/hub/inbound/updated_record.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/list_merge.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -54,8 +53,9 @@ namespace {
 bool is_current_state(const AdapterDefinition& definition, const Incoming& incoming,
                       const Mapping& mapping, const Value& stored) {
   const Value origin = origin_in(stored);
-  const bool is_polled = is_state_version(incoming.message.version) ||
-                         (only_polls(definition) && definition.settings.find("webhook") == nullptr);
+  const bool is_polled =
+      is_state_version(incoming.message.version) ||
+      (definition.capabilities.only_polls() && !definition.capabilities.receives_pushes);
   return is_polled && !incoming.letter && text_of(origin, "id") == incoming.message.id &&
          is_from_mapping(origin, mapping);
 }
@@ -147,8 +147,8 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
   // Report the skip only if the message may be current and a replay would really apply the update.
   if (decision.is_disputed && plan.dispute.empty() &&
       (is_new_state || may_be_news(update.incoming)) &&
-      decide_reread(
-          view, {update.incoming, plan.inbox, update.mapped, update.mapped.value, plan.was_read})
+      decide_reread(view, {update.incoming, plan.inbox, update.mapped, update.mapped.value,
+                           plan.was_read, definition_.capabilities.reads_types_apart})
               .outcome == Outcome::apply) {
     plan.dispute = decision.reason;
     plan.disputed_subject = ordering_key_of(update.mapped);
@@ -167,8 +167,8 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
 // changes up to that revision may be overwritten.
 bool Intake::admits_reread(const record::StateReader& view, const Incoming& incoming,
                            const MappedRecord& mapped, const Value& result, Plan& plan) {
-  LateDecision decision =
-      decide_reread(view, {incoming, plan.inbox, mapped, result, plan.was_read});
+  LateDecision decision = decide_reread(view, {incoming, plan.inbox, mapped, result, plan.was_read,
+                                               definition_.capabilities.reads_types_apart});
   if (decision.outcome == LateDecision::Outcome::apply) return true;
   if (decision.outcome == LateDecision::Outcome::park) {
     park(incoming, LetterClass::conflict, std::move(decision.reason), plan,
@@ -232,9 +232,8 @@ bool Intake::meets_purge(const record::StateReader& view, const Incoming& incomi
 bool Intake::meets_poll(const record::StateReader& view, const Update& update, Plan& plan) const {
   const RawMessage& message = update.incoming.message;
   const MappedRecord& mapped = update.mapped;
-  const Value* webhook =
-      definition_.kind == "http" ? definition_.settings.find("webhook") : nullptr;
-  if (webhook == nullptr || update.contract.messages != Contract::Messages::states ||
+  const Capabilities& capabilities = definition_.capabilities;
+  if (!capabilities.receives_pushes || update.contract.messages != Contract::Messages::states ||
       update.contract.newer != Contract::Newer::sequence || mapped.sequence.empty() ||
       mapped.operation == MappedRecord::Operation::remove)
     return false;
@@ -244,8 +243,8 @@ bool Intake::meets_poll(const record::StateReader& view, const Update& update, P
   const std::string polled =
       text_of(find_value(view, hub::states, key).value_or(Value{}), "sequence");
   const bool is_polled =
-      poll_of(definition_, message.type) != nullptr &&
-      (is_state_version(message.version) || text_of(*webhook, "type") != message.type);
+      capabilities.tracks_items(message.type) &&
+      (is_state_version(message.version) || !capabilities.message(message.type).is_also_pushed);
   if (is_polled) {
     if (polled.empty() || compare_sequences(mapped.sequence, polled) > 0)
       plan.add_or_precede(

@@ -4,11 +4,11 @@
 #include <charconv>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 
 namespace mainstay::integration {

@@ -23,14 +23,14 @@ std::deque<Range> LetterSearch::begin(const record::StateReader&) {
   // Sort the dead letters by the time of their first failure.
   std::multimap<std::string, const LetterRow*> by_age;
   for (const auto& [key, letter] : wanted_) by_age.emplace(letter.first, &letter);
-  const std::string& kind = parts_.definition.kind;
+  const Capabilities& capabilities = parts_.definition.capabilities;
   std::set<std::pair<std::string, std::string>> listed;
   std::deque<Range> ranges;
   for (const auto& [first, letter] : by_age) {
-    // Only the file and ODBC adapters can find a message by its ID. Others read the whole type.
-    const std::string bound = kind == "file"   ? file_in(letter->id)
-                              : kind == "odbc" ? letter->id
-                                               : "";
+    // An adapter that cannot find a message by its ID reads the whole type.
+    std::string bound;
+    if (capabilities.backfills_by_id)
+      bound = capabilities.exchanges_files ? file_in(letter->id) : letter->id;
     if (listed.emplace(letter->type, bound).second)
       ranges.push_back({letter->type, bound, bound.empty() ? "" : letter->id});
   }

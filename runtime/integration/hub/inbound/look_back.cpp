@@ -24,16 +24,14 @@
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/canonical/related_order.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
-#include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/inbound/updated_record.hpp"
 #include "runtime/integration/hub/inbound/vanished.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -67,8 +65,8 @@ constexpr const char* narrowed_text =
     "vanished, replay the dead letter. To keep it, discard the dead letter";
 
 std::string hash_of_polls(const AdapterDefinition& definition) {
-  const Value* polls = definition.settings.find("poll");
-  return hex_of(xxh3_128(polls != nullptr ? json::canonical_text(*polls) : ""));
+  const Value& polls = definition.capabilities.poll_settings;
+  return hex_of(xxh3_128(polls.is(json::Type::null) ? "" : json::canonical_text(polls)));
 }
 
 std::string look_back_key(const std::string& adapter) {
@@ -172,12 +170,11 @@ Millis LookBack::pause_after(Millis page_took) const {
 std::deque<Range> LookBack::ranges() const {
   const AdapterDefinition& definition = parts_.definition;
   std::deque<Range> all;
-  // The Tryton adapter has its own periodic scan, and gets a look-back only on request.
-  for (const auto& [type, mapping] : definition.source->types)
-    if (definition.kind == "tryton"
-            ? definition.source->look_back.has_value()
-            : poll_of(definition, type) != nullptr && !marks_rows(definition, type))
+  for (const auto& [type, mapping] : definition.source->types) {
+    const Reading reading = definition.capabilities.message(type).reading;
+    if (reading == Reading::lists || (reading == Reading::scans && definition.source->look_back))
       all.push_back({type, "", ""});
+  }
   return all;
 }
 
@@ -214,8 +211,7 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   for (const Range& range : all)
     if (lacks_old_rows(view, parts_.definition, range.type)) return {};
   for (const Range& range : all) {
-    const Value* poll = poll_of(parts_.definition, range.type);
-    if (poll == nullptr) continue;
+    if (!parts_.definition.capabilities.tracks_items(range.type)) continue;
     const Mapping& mapping = *parts_.definition.source->types.at(range.type);
     for (const std::string& collection : mapping.collections()) run_.collections.insert(collection);
   }
@@ -298,18 +294,19 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   return parts_.intake.take(std::move(items), {});
 }
 
-// The ID of an ODBC row begins with its type. A record that a client has imported names no
+// The ID of an item may begin with its type. A record that a client has imported names no
 // mapping, and no poll has listed it.
 std::string LookBack::type_listing(const std::string& collection, const Value& origin) const {
   const std::string id = text_of(origin, "id");
   std::string found;
   for (const Range& range : ranges()) {
-    const Value* poll = poll_of(parts_.definition, range.type);
+    const MessageCapabilities& poll = parts_.definition.capabilities.message(range.type);
     const Mapping& mapping = *parts_.definition.source->types.at(range.type);
-    if (poll == nullptr || !std::ranges::contains(mapping.collections(), collection)) continue;
+    if (poll.reading != Reading::lists || !std::ranges::contains(mapping.collections(), collection))
+      continue;
     if (!is_from_mapping(origin, mapping)) continue;
     if (id.starts_with(range.type + "/")) return range.type;
-    if (found.empty() && poll->find("status_column") == nullptr) found = range.type;
+    if (found.empty() && !poll.selects_by_status) found = range.type;
   }
   return found;
 }
@@ -360,14 +357,11 @@ void LookBack::find_unseen(const record::StateReader& view) {
 std::vector<Incoming> LookBack::take_vanished() {
   const std::string polls = text_of(run_.last, "polls");
   const bool has_other_polls = !polls.empty() && polls != hash_of_polls(parts_.definition);
-  auto* finder = dynamic_cast<FindsDeleted*>(&parts_.adapter);
   std::vector<Incoming> vanished;
   for (auto& [type, reports] : std::exchange(run_.unseen, {})) {
     Result<std::set<std::string>> deleted = std::views::keys(reports) | std::ranges::to<std::set>();
-    if (poll_of(parts_.definition, type)->find("status_column") != nullptr) {
-      if (finder == nullptr) continue;
-      deleted = finder->deleted_among(type, *std::move(deleted));
-    }
+    if (parts_.definition.capabilities.message(type).selects_by_status)
+      deleted = parts_.adapter.deleted_among(type, *std::move(deleted));
     if (!deleted) run_.failures.insert_or_assign(type, deleted.error());
     for (auto& [id, report] : reports) {
       if (!deleted || !deleted->contains(id)) continue;

@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -26,7 +27,7 @@ ConflictsByRecord conflicts_since(const record::StateReader& view, const HlcStam
   ConflictsByRecord all;
   record::scan_conflicts(view, "", [&](const record::Conflict& conflict) {
     if (conflict.reason == record::ConflictReason::concurrent_write &&
-        conflict.winner.stamp > stamp && !conflict.collection.starts_with(hub_prefix))
+        conflict.winner.stamp > stamp && !conflict.collection.starts_with(record::hub_prefix))
       all[{conflict.collection, conflict.key}].push_back(conflict);
     return true;
   });

@@ -4,13 +4,12 @@
 #include <utility>
 
 #include "runtime/base/log.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
-#include "runtime/integration/hub/inbound/listed_items.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/vanished.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
@@ -26,12 +25,6 @@ constexpr Millis open_documents_every{60'000};
 constexpr std::size_t open_documents_per_page = 500;
 constexpr Millis open_documents_pause{1'000};
 constexpr std::size_t open_records_examined_max = 5'000;
-
-// A poll by status reads all lines each time, or reads a row only once if it marks rows as done.
-bool can_miss_lines(const Value* poll) {
-  return poll != nullptr && !json::items_at(*poll, "lines").empty() &&
-         poll->find("status_column") == nullptr;
-}
 
 // Returns the lists of a document, such as its lines, without their derived fields.
 Value lists_of(const std::string& collection, const Value& document) {
@@ -63,7 +56,7 @@ OpenDocuments::OpenDocuments(const ReviewParts& parts)
 void OpenDocuments::begin_round() {
   next_round_ = parts_.port.monotonic() + open_documents_every;
   for (const auto& [type, mapping] : parts_.definition.source->types) {
-    if (!can_miss_lines(poll_of(parts_.definition, type))) continue;
+    if (!parts_.definition.capabilities.message(type).can_miss_lines) continue;
     for (const std::string& collection : mapping->collections())
       for (const std::string& status : open_statuses_of(collection))
         selections_.push_back({type, collection, status});
@@ -106,9 +99,8 @@ bool OpenDocuments::is_missed_change(const record::StateReader& view, const RawM
 }
 
 Result<Step> OpenDocuments::step() {
-  auto* reader = dynamic_cast<ReadsListedItems*>(&parts_.adapter);
   const MonotonicTime began = parts_.port.monotonic();
-  if (reader == nullptr || began < next_page_) return Step::idle;
+  if (began < next_page_) return Step::idle;
   const auto suspected = std::exchange(changed_, {});
   std::set<std::string> ids;
   for (const auto& [id, version] : suspected) ids.insert(id);
@@ -122,7 +114,7 @@ Result<Step> OpenDocuments::step() {
       ids = next_ids(*view);
   }
   if (ids.empty()) return Step::worked;
-  auto messages = reader->read_items(type_, ids);
+  auto messages = parts_.adapter.read_items(type_, ids);
   const MonotonicTime now = parts_.port.monotonic();
   next_page_ = now + std::max(open_documents_pause, 4 * std::chrono::ceil<Millis>(now - began));
   if (!messages) {

@@ -1,4 +1,4 @@
-// Reads the open documents of an ODBC source again, about once a minute. Many applications change
+// Reads the open documents of a polled source again, about once a minute. Many applications change
 // or delete a line without touching its header, and a poll looks only at the header.
 //
 // The open records name their rows in `origin.id`. A round reads these rows by key, one page at a

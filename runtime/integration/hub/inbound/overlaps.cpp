@@ -1,5 +1,6 @@
 #include "runtime/integration/hub/inbound/overlaps.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <tuple>
@@ -23,7 +24,9 @@ constexpr const char* silent_machines = "%overlaps/silent/";
 constexpr const char* heard_machines = "%overlaps/heard/";
 
 bool has_counter_sessions(const AdapterDefinition& definition) {
-  return definition.kind == "mqtt" && !json::items_at(definition.settings, "counters").empty();
+  const auto is_total = [](const auto& entry) { return entry.second.is_session_total; };
+  return definition.capabilities.other_messages.is_session_total ||
+         std::ranges::any_of(definition.capabilities.messages, is_total);
 }
 
 // The inbox row of a message from a counter, whose ID names the device and the session.
@@ -42,16 +45,14 @@ using SessionSeams = std::map<std::tuple<std::string, std::string, std::string>,
 
 SessionSeams session_seams(const record::StateReader& view, const AdapterDefinition& definition,
                            const placement::TakeOver& take_over, std::uint64_t lost_since_millis) {
-  std::set<std::string> types;
-  for (const Value& rule : json::items_at(definition.settings, "counters"))
-    types.insert(text_of(rule, "type"));
   SessionSeams seams;
   view.scan_records(
       hub::inbox, definition.name + "/", "", [&](std::string_view, const record::Record& stored) {
         const bool is_new = stored.stamp > take_over.stamp;
         if (stored.tombstone || stored.stamp.millis < lost_since_millis) return true;
         const Value row = json::parse(stored.value.view()).value_or(Value{});
-        if (!types.contains(text_of(row, "type")) || json::items_at(row, "records").empty())
+        if (!definition.capabilities.message(text_of(row, "type")).is_session_total ||
+            json::items_at(row, "records").empty())
           return true;
         TakeOverReadings& seam =
             seams[{text_of(row, "type"), text_of(row, "subject"), text_of(row, "trace")}];
@@ -71,7 +72,7 @@ std::string total_named_in(const Value& row) {
 }
 
 // Builds the dead letter for a possible overlap. Its body is a copy of the reason. If an operator
-// replays it, the MQTT adapter rejects the message type "counter_doubt" and reports the body as the
+// replays it, the adapter rejects the message type "counter_doubt" and reports the body as the
 // error, so the reason is preserved.
 LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now) {
   LetterRow letter;

@@ -1,7 +1,7 @@
-// Detects produced pieces that were counted twice around a region take-over (forced failover). The
-// MQTT adapter reads the piece counters of machines through the Sparkplug protocol, and keeps one
-// total per session of a device. The two regions can assign the same pieces to different sessions,
-// and both totals count once the lost region has returned.
+// Detects produced pieces that were counted twice around a region take-over (forced failover). An
+// adapter that reads the piece counters of machines keeps one total per session of a device
+// (MessageCapabilities::is_session_total). The two regions can assign the same pieces to different
+// sessions, and both totals count once the lost region has returned.
 //
 // The hub therefore compares each machine's last reading before the take-over with its first
 // reading afterwards. A machine is "silent" if it has sent no reading since the take-over. The

@@ -3,10 +3,9 @@
 #include <utility>
 
 #include "runtime/base/log.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/position_extension.hpp"
 
 namespace mainstay::integration {
 
@@ -18,7 +17,7 @@ std::string source_position_key(const std::string& adapter) {
 
 // Tests the position with one fetch. The position is accepted if the external system is
 // unreachable, so that an outage does not prevent an operator from setting it.
-Result<void> try_position(Adapter& trial, const std::string& position) {
+Result<void> try_position(ExtendedAdapter& trial, const std::string& position) {
   if (position.empty()) return {};
   const auto page = trial.fetch(position, 1);
   if (page) return {};
@@ -57,7 +56,7 @@ std::optional<CommandRow> pending_position(const record::StateReader& view,
 }
 
 Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command,
-                             Adapter& trial) {
+                             ExtendedAdapter& trial) {
   const std::string position = split_position(text_of(command.arguments, "position")).position;
   std::string saved;
   {
@@ -67,8 +66,7 @@ Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, Com
   const std::string previous = split_position(saved).position;
   // An adapter that keeps running totals in its position carries them over to the requested
   // position.
-  const auto* keeper = dynamic_cast<const KeepsTotals*>(&trial);
-  const std::string next = keeper == nullptr ? position : keeper->with_totals_of(saved, position);
+  const std::string next = trial.with_totals_of(saved, position);
   std::vector<record::Action> actions;
   const auto accepted = try_position(trial, position);
   if (accepted) {

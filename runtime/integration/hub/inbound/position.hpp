@@ -6,7 +6,7 @@
 #include <string>
 
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/rows.hpp"
 
@@ -38,6 +38,6 @@ std::optional<CommandRow> pending_position(const record::StateReader& view,
 // Discard `trial` afterwards, because its fetched messages are not committed. No Source may exist
 // for this epoch during the call. Errors: those of the port.
 Result<Step> change_position(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command,
-                             Adapter& trial);
+                             ExtendedAdapter& trial);
 
 }  // namespace mainstay::integration

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
 
 namespace mainstay::integration {
 

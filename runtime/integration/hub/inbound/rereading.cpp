@@ -19,7 +19,7 @@
 
 #include <fmt/format.h>
 
-#include "runtime/cluster/placement/health.hpp"
+#include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
@@ -92,15 +92,13 @@ bool precedes_lost_commits(const record::StateReader& view, const placement::Reg
   return then && write.revision <= then->acknowledged && write.stamp.millis < then->position_millis;
 }
 
-// Returns whether the update would replace a record that was recovered from another table. An ODBC
+// Returns whether the update would replace a record that was recovered from another table. Such a
 // source recovers its tables one at a time, so the order of reading does not show which of the two
 // rows is newer.
-bool replaces_other_table(const record::StateReader& view, const RereadUpdate& update,
-                          const Value& stored) {
+bool replaces_other_table(const RereadUpdate& update, const Value& stored) {
   const Value origin = origin_in(stored);
   return update.incoming.recovers && update.mapped.operation == MappedRecord::Operation::put &&
-         text_of(origin, "mapping") != update.message.mapping &&
-         placement::health_of(view, placement::adapters, {})[update.message.adapter].kind == "odbc";
+         text_of(origin, "mapping") != update.message.mapping && update.has_own_table;
 }
 
 // Decides on a message that may be from the lost period. It examines the record's versions since
@@ -118,8 +116,7 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
     if (precedes_lost_commits(view, role, version->record)) break;
     const Author author = author_of(view, *version);
     if (author == Author::derivation) continue;
-    if (author == Author::recovered_message &&
-        !replaces_other_table(view, update, version->value()))
+    if (author == Author::recovered_message && !replaces_other_table(update, version->value()))
       continue;
     // A message that is not known to be from the lost period may overwrite a version that another
     // message wrote, as usual.

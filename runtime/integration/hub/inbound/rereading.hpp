@@ -21,7 +21,8 @@ struct RereadUpdate {
   const MappedRecord& mapped;  // Its `value` is not used.
   // The updated record before its origin is set, or null for a deletion.
   const json::Value& result;
-  bool was_read = false;  // Whether it is a known message that is processed again anyway.
+  bool was_read = false;       // Whether it is a known message that is processed again anyway.
+  bool has_own_table = false;  // Whether the adapter `reads_types_apart`.
 };
 
 // Returns whether the sender's counter or timestamp (the sequence) shows that the update is newer

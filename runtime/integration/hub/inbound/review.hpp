@@ -20,7 +20,7 @@ namespace mainstay::integration {
 struct ReviewParts {
   const AdapterDefinition& definition;
   const AdapterEpoch& epoch;
-  Adapter& adapter;
+  ExtendedAdapter& adapter;
   cluster::Port& port;
   Intake& intake;
 };

@@ -21,7 +21,7 @@
 
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
@@ -31,8 +31,6 @@
 #include "runtime/integration/hub/inbound/open_documents.hpp"
 #include "runtime/integration/hub/inbound/overlaps.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/remap/source_remap.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -66,22 +64,20 @@ struct Source::Reviews {
   std::optional<SourceRemap> remap{};
 };
 
-Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
+Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, ExtendedAdapter& adapter,
                cluster::Port& port, Random& random)
     : definition_{definition},
       epoch_{std::move(epoch)},
       adapter_{adapter},
       port_{port},
-      files_{exchange_files_of(adapter)},
+      files_{adapter.exchange_files()},
       intake_{definition_, epoch_, adapter_, port_},
       trims_{{{hub::inbox, epoch_.adapter + "/", ""},
               {hub::states, epoch_.adapter + "/", ""},
               {hub::removals, "", ""}}},
       backoff_{failure_pause_min, failure_pause_max, random},
       reviews_{new Reviews{{definition_, epoch_, adapter_, port_, intake_}}} {
-  if (auto* reader = dynamic_cast<ReadsMappings*>(&adapter_);
-      reader != nullptr && definition_.source)
-    reader->take_mappings(definition_.source->types);
+  if (definition_.source) adapter_.take_mappings(definition_.source->types);
 }
 
 Source::~Source() = default;
@@ -164,7 +160,7 @@ Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messag
     common.asked_for = true;
     common.asked_at = time_of(command->at).value_or(WallTime{});
     common.repairs = command->arguments.find("again") != nullptr;
-    common.recovers = is_recovery(*command) && !only_polls(definition_);
+    common.recovers = is_recovery(*command) && !definition_.capabilities.only_polls();
   } else {
     common.follows_reset = memory_.is_reset;
     common.is_new = files_ != nullptr && (verification_of(*view, epoch_.adapter) ||
@@ -302,11 +298,9 @@ Result<Step> Source::report_trouble() {
 }
 
 Result<void> Source::pass_on_truncated() {
-  auto* keeper = dynamic_cast<KeepsTruncated*>(&adapter_);
-  if (keeper == nullptr) return {};
   TRY_ASSIGN(const auto view, port_.view());
   intake_.follow(*view);
-  keeper->keep_truncated(intake_.truncated());
+  adapter_.keep_truncated(intake_.truncated());
   return {};
 }
 
@@ -341,8 +335,7 @@ Result<Step> Source::fetch() {
     counterpart_failed(page.error());
     return Step::idle;
   }
-  const auto* skipping = dynamic_cast<const SkipsUnreadable*>(&adapter_);
-  const std::string unreadable = skipping != nullptr ? skipping->unreadable() : "";
+  const std::string unreadable = adapter_.unreadable();
   if (!trouble_.empty() && unreadable.empty())
     log_info("adapter", "{}: reading from the external system works again", epoch_.adapter);
   trouble_ = unreadable;
@@ -396,7 +389,7 @@ Result<Step> Source::fetch() {
     path_.waiting = 0;
     return commit_actions(port_, epoch_, {put_path(path_)});
   }
-  const bool has_news = only_polls(definition_) ? has_unknown : !empty;
+  const bool has_news = definition_.capabilities.only_polls() ? has_unknown : !empty;
   if (more || (moved && has_news)) return Step::worked;
   next_fetch_ = port_.monotonic() + definition_.source->poll;
   return Step::idle;

@@ -17,10 +17,9 @@
 #include <vector>
 
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
-#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
 #include "runtime/integration/hub/inbound/intake.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
@@ -35,7 +34,7 @@ class Review;
 class Source {
  public:
   // All references must outlive the Source, and the definition must have a source.
-  Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
+  Source(const AdapterDefinition& definition, AdapterEpoch epoch, ExtendedAdapter& adapter,
          cluster::Port& port, Random& random);
   ~Source();
 
@@ -103,7 +102,7 @@ class Source {
 
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;
-  Adapter& adapter_;
+  ExtendedAdapter& adapter_;
   cluster::Port& port_;
   ExchangeFiles* const files_;  // The adapter's file interface, or null.
   // Turns messages into records and dead letters, and commits them.

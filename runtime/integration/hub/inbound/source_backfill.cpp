@@ -14,13 +14,13 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/source.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
@@ -66,7 +66,8 @@ void note_kept_rows(const record::StateReader& view, const std::vector<Incoming>
 bool may_be_cleared(const AdapterDefinition& definition, const CommandRow& sweep,
                     const std::string& type) {
   const Value* kept = json::find(sweep.progress, "/kept");
-  return marks_rows(definition, type) && (kept == nullptr || kept->find(type) == nullptr);
+  return definition.capabilities.message(type).reading == Reading::marks &&
+         (kept == nullptr || kept->find(type) == nullptr);
 }
 
 // Returns the range that the command reads next. All message types in a folder are read in one
@@ -104,7 +105,7 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
   std::vector<record::Action> actions;
   if (is_recovery(command)) {
     for (const auto& [type, mapping] : definition_.source->types) {
-      if (consumes_messages(definition_, type))
+      if (definition_.capabilities.message(type).reading == Reading::consumes)
         leave_type(command, type, "the source keeps no messages");
       if (may_be_cleared(definition_, command, type))
         leave_type(command, type, "the table has no row that the hub had read before");
@@ -167,7 +168,8 @@ Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
 Result<void> Source::leave_out_old_rows(CommandRow& sweep, std::vector<Incoming>& page) {
   const std::size_t read = page.size();
   TRY_ASSIGN(const auto view, port_.view());
-  if (is_recovery(sweep) && definition_.kind == "odbc") note_kept_rows(*view, page, sweep);
+  if (is_recovery(sweep) && definition_.capabilities.reads_types_apart)
+    note_kept_rows(*view, page, sweep);
   Beginning{{definition_, epoch_, adapter_, port_, intake_}}.leave_out(*view, sweep, page);
   if (page.size() != read)
     sweep.progress.set(
@@ -187,11 +189,11 @@ Result<Step> Source::backfill() {
   // For a polled source, ordinary fetches from the restored position already recover the lost
   // changes. A full read would also return old messages that an earlier release has forgotten, and
   // that the hub could not recognize as duplicates.
-  if (is_recovery(command) && memory_.has_gaps && only_polls(definition_))
+  if (is_recovery(command) && memory_.has_gaps && definition_.capabilities.only_polls())
     return has_caught_up_ ? finish_backfill("done", "") : Result<Step>{Step::idle};
   // "unstarted" means that the restored state shows no earlier reading. The pending rows are then
   // fetched first, so that they are not mistaken for rows from before the first start.
-  if (definition_.kind == "odbc" && json::flag_at(command.arguments, "unstarted") &&
+  if (definition_.capabilities.reads_types_apart && json::flag_at(command.arguments, "unstarted") &&
       !has_caught_up_)
     return Step::idle;
   const bool sweeps = command.command == "sweep";

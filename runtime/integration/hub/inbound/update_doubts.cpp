@@ -64,7 +64,8 @@ bool is_unknown_job(const record::StateReader& view, const std::string& number) 
 std::string doubt_of_status(const RecordUpdate& update, const Contract& contract) {
   const std::string before = text_of(update.stored, "status");
   const std::string status = text_of(update.mapped.value, "status");
-  if (update.definition.kind != "edi" || contract.messages == Contract::Messages::events ||
+  if (!update.definition.capabilities.is_trading_partner ||
+      contract.messages == Contract::Messages::events ||
       contract.newer != Contract::Newer::arrival ||
       !goes_back(update.mapped.collection, before, status))
     return "";
@@ -105,7 +106,7 @@ std::string doubt_of_lines(const RecordUpdate& update) {
 // status cannot move backwards unnoticed.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping) {
   const MappedRecord& mapped = update.mapped;
-  if (update.definition.kind != "edi" || mapped.collection != "orders" ||
+  if (!update.definition.capabilities.is_trading_partner || mapped.collection != "orders" ||
       mapped.operation != MappedRecord::Operation::merge || !mapped.lists.empty() ||
       mapped.value.find("status") == nullptr || is_called_off(mapped.value) ||
       mapped.value.find("lines") == nullptr || update.stored.find("lines") == nullptr ||

@@ -21,7 +21,7 @@ class LetterCounter {
     std::size_t in = 0, out = 0;
     std::size_t to_be_tried = 0;     // The inbound dead letters that wait for a retry.
     std::string oldest_to_be_tried;  // When the oldest of these first failed, or "".
-    // How many of the dead letters in `in` and `out` wait for each missing setting (holds.hpp).
+    // How many of the dead letters in `in` and `out` wait for each missing setting (MissingFact).
     std::map<std::string, std::size_t> missing;
   };
   Open count(const record::StateReader& view, const std::string& adapter);

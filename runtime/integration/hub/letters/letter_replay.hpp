@@ -20,7 +20,7 @@ bool is_meant(const json::Value& arguments, std::string_view key, const LetterRo
 // Commits one batch of the replay. Errors: those of the port.
 Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command);
 
-// Marks the dead letters that were held under another definition for a retry (holds.hpp). `hash`
+// Marks the dead letters that were held under another definition for a retry (MissingFact). `hash`
 // belongs to the current definition. The source worker calls it with `inbound` at its start, and
 // the exporter without. Errors: those of the port.
 Result<Step> resume_held(cluster::Port& port, const AdapterEpoch& epoch, std::string_view hash,

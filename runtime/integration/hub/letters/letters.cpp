@@ -7,8 +7,8 @@
 #include "runtime/base/json_fields.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -3,7 +3,7 @@
 // The functions do no I/O. The states of a dead letter are:
 //
 //   parked     It waits for an operator, who can replay or discard it.
-//   replay     An operator has requested a retry, or the definition has changed (holds.hpp).
+//   replay     An operator has requested a retry, or the definition has changed (MissingFact).
 //   released   Its outbound operation is queued again, and waits for the receipt.
 //   resolved   The retry has succeeded, or a later message has made it obsolete.
 //   discarded  An operator has given it up.
@@ -88,7 +88,7 @@ struct LetterRow {
   // Identifies the stored state that blocks the message. For the class `sequence`, it is a hash of
   // the sender's counter or timestamp in the stored record.
   std::string barrier = {};
-  // Set if it waits for a declaration (holds.hpp). They are the path of the setting, and the hash
+  // Set if it waits for a declaration (MissingFact). They are the path of the setting, and the hash
   // of the definition that lacked it.
   std::string missing = {};
   std::string definition = {};

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/row_feed.hpp"
 #include "runtime/integration/hub/rows.hpp"

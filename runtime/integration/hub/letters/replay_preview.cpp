@@ -21,9 +21,9 @@
 #include "runtime/base/exceptions.hpp"
 #include "runtime/cluster/actor_deliveries.hpp"
 #include "runtime/cluster/placement/health.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/letters/letter_groups.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
@@ -31,6 +31,7 @@
 #include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/dry_run.hpp"
+#include "runtime/record/internal_collections.hpp"
 
 namespace mainstay::integration {
 
@@ -140,9 +141,9 @@ class Previewer {
                                        const LetterRow& letter) {
     const AdapterContext context{definition.name, definition.settings,
                                  definition.effects.call_timeout, definition.directory};
-    TRY_ASSIGN(const auto adapter, definitions_.kinds->make(definition.kind, context));
-    if (auto* reader = dynamic_cast<ReadsMappings*>(adapter.get()))
-      reader->take_mappings(definition.source->types);
+    TRY_ASSIGN(auto made, definitions_.kinds->make(definition.kind, context));
+    const auto adapter = extended(std::move(made));
+    adapter->take_mappings(definition.source->types);
     Incoming incoming;
     incoming.message = {letter.id,      letter.version,      letter.type,
                         letter.subject, letter.content_type, letter.body};
@@ -171,7 +172,7 @@ class Previewer {
     if (const std::string& remark = planned->inbox.remark; !remark.empty())
       warn("remark", {{"remark", remark}}, remark);
     std::erase_if(planned->actions, [](const record::Action& action) {
-      return action.collection.starts_with(hub_prefix);
+      return action.collection.starts_with(record::hub_prefix);
     });
     try_actions(*planned);
     return {};

@@ -26,7 +26,6 @@
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
@@ -57,27 +56,20 @@ std::vector<Decimal> booked_quantities(const Value& booking) {
 // the adapter does not write. A mapping with revisions but without any mark declares that the
 // receiver recognizes a revision by itself.
 bool drops_revision_mark(const ExportPlan& plan, const MappedEffect& effect) {
-  const WrittenForm form{plan.definition, effect.type};
-  if (form.is_whole() || form.repetition() == WrittenForm::Repetition::replaces) return false;
+  const OperationCapabilities& form = plan.definition.capabilities.operation(effect.type);
+  if (form.is_whole() || form.repetition == Repetition::replaces) return false;
   const MappedEffect first = numbered(plan, 1, effect), second = numbered(plan, 2, effect);
   return first.type == second.type && first.document != second.document &&
-         form.of(first.document) == form.of(second.document);
+         form.written(first.document) == form.written(second.document);
 }
 
 }  // namespace
 
-json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
-                         const Value& document) {
+json::Array receiver_address(const AdapterDefinition& definition, const std::string& type,
+                             const Value& document) {
   json::Array values;
-  for (const Value& dispatch : items_at(definition.settings, "dispatch")) {
-    if (text_of(dispatch, "type") != type) continue;
-    const std::string topic = text_of(dispatch, "topic");
-    // A placeholder is a JSON pointer in braces, as in "jobs/{/line}".
-    for (auto at = topic.find("{/"); at != topic.npos; at = topic.find("{/", at + 1)) {
-      const std::string pointer = topic.substr(at + 1, topic.find('}', at) - at - 1);
-      if (const Value* value = json::find(document, pointer)) values.push_back(*value);
-    }
-  }
+  for (const std::string& pointer : definition.capabilities.operation(type).address_fields)
+    if (const Value* value = json::find(document, pointer)) values.push_back(*value);
   return values;
 }
 
@@ -294,8 +286,8 @@ bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) con
          std::ranges::any_of(mapped.effects, is_booked_again);
 }
 
-bool ExportChange::changes_topic(const Mapped& now, const Mapped& earlier) const {
-  if (definition.kind != "mqtt" || plan.version.collection != "production_orders") return false;
+bool ExportChange::changes_receiver(const Mapped& now, const Mapped& earlier) const {
+  if (plan.version.collection != "production_orders") return false;
   return std::ranges::any_of(now.effects, [&](const MappedEffect& one) {
     auto sent = one.revisions && was_sent(one) ? operation_of(one) : std::nullopt;
     if (!sent || covers(plan.view, *sent, plan.version.record)) return false;
@@ -304,8 +296,8 @@ bool ExportChange::changes_topic(const Mapped& now, const Mapped& earlier) const
       if (old == earlier.effects.end()) return false;
       sent->document = old->document;
     }
-    return topic_values(definition, sent->type, sent->document) !=
-           topic_values(definition, one.type, one.document);
+    return receiver_address(definition, sent->type, sent->document) !=
+           receiver_address(definition, one.type, one.document);
   });
 }
 
@@ -325,12 +317,11 @@ std::optional<ExportReport> ExportChange::check_output(
       return lost;
     return std::nullopt;
   }
-  // The Tryton adapter would start a production order that is a draft, and cannot detect that its
-  // release was revoked.
+  // An adapter that starts a planned order cannot detect that its release was revoked.
   const auto was_released = [](const RecordVersion& one) {
     return text_of(one.value(), "status") != "planned";
   };
-  if (definition.kind != "tryton" || now.effects.front().type != "production_report" ||
+  if (!definition.capabilities.operation(now.effects.front().type).starts_planned_order ||
       text_of(job, "status") != "planned" || is_replayed() || receiver_holds(now) ||
       !(has_open_letter() || last_version(was_released, true)))
     return std::nullopt;
@@ -358,7 +349,7 @@ ExportReport ExportChange::unsent_booking(const Mapped& mapped) const {
   const bool lacks_declaration =
       exported.changed_bookings == ChangedBookings::undeclared &&
       std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
-        return WrittenForm{definition, one.type}.repetition() == WrittenForm::Repetition::unknown;
+        return definition.capabilities.operation(one.type).repetition == Repetition::unknown;
       });
   return {ExportReport::Kind::letter,
           fmt::format("{} has changed in version {}, after it was sent. The external system would "

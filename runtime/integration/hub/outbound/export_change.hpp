@@ -30,7 +30,7 @@ struct ExportReport {
   };
   Kind kind = Kind::none;
   std::string reason = {};
-  std::string missing = {};  // The setting that the dead letter waits for (holds.hpp), or "".
+  std::string missing = {};  // The setting that the dead letter waits for (MissingFact), or "".
 };
 
 // Returns whether the row is a dead letter that the export retries by itself
@@ -113,9 +113,9 @@ class ExportChange {
   // so if the export declares it, or else if the adapter neither writes the fields that mark a
   // revision nor replaces the earlier one. `with` is the plan that has produced `mapped`.
   bool books_again(const ExportPlan& with, const Mapped& mapped) const;
-  // Returns whether `now` addresses another MQTT topic than the last operation of a production
+  // Returns whether `now` addresses another receiver than the last operation of a production
   // order. `earlier` is the output for the previous version, which stands in for a shrunk row.
-  bool changes_topic(const Mapped& now, const Mapped& earlier) const;
+  bool changes_receiver(const Mapped& now, const Mapped& earlier) const;
   // Returns a report if a production order's output (its produced quantity) needs an operator. That
   // is the case if it was sent and then corrected to 0, or if sending it would restart an order
   // whose release was revoked. `map_before` maps the previous version.
@@ -155,9 +155,9 @@ class ExportChange {
   json::Value report_row() const;
 };
 
-// Returns the values that fill the placeholders of an operation's MQTT topic.
-json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
-                         const json::Value& document);
+// Returns the values that choose an operation's receiver, if the adapter has several.
+json::Array receiver_address(const AdapterDefinition& definition, const std::string& type,
+                             const json::Value& document);
 // Returns whether a line of the order states goods as shipped or received.
 bool has_progress(const json::Value& order);
 bool has_effect_key(const Mapped& mapped, const std::string& key);

@@ -4,9 +4,9 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
+#include "runtime/integration/hub/definition.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
 
@@ -96,7 +96,7 @@ Result<Mapped> ExportPlan::map(const RecordVersion& input, std::uint64_t revisio
 }
 
 Value ExportPlan::written(const MappedEffect& effect) const {
-  return WrittenForm{definition, effect.type}.of(effect.document);
+  return definition.capabilities.operation(effect.type).written(effect.document);
 }
 
 bool ExportPlan::has_effect_like(const Mapped& mapped, const MappedEffect& effect) const {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/authors.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
@@ -69,7 +69,7 @@ struct ExportPlan {
   // Runs the mapping on a version. `revision` is the serial number of the operation among those for
   // the same object, which the mapping may include in its output.
   Result<Mapped> map(const RecordVersion& input, std::uint64_t revision = 0) const;
-  // Returns the part of the operation's document that the adapter writes (written_form.hpp).
+  // Returns the part of the operation's document that the adapter writes.
   json::Value written(const MappedEffect& effect) const;
   // Returns whether one of the operations in `mapped` looks like `effect` to the receiver.
   bool has_effect_like(const Mapped& mapped, const MappedEffect& effect) const;

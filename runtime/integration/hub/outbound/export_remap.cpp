@@ -13,7 +13,6 @@
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
 
@@ -139,7 +138,7 @@ class RecordRemap {
         sent && effect.revisions ? numbered(plan, revision_number(*sent), effect) : effect;
     ExportDifference difference{effect.key, {}, plan.written(now)};
     if (sent && !sent->document.is(json::Type::null))
-      difference.sent = WrittenForm{plan.definition, sent->type}.of(sent->document);
+      difference.sent = plan.definition.capabilities.operation(sent->type).written(sent->document);
     if (difference.sent == difference.now) difference.sent = {};
     differences_.push_back(std::move(difference));
   }
@@ -154,8 +153,8 @@ class RecordRemap {
     for (const MappedEffect& one : outdated.effects)
       if (const auto sent = change_.operation_of(one);
           sent && version_.collection == "production_orders" &&
-          topic_values(definition, sent->type, sent->document) !=
-              topic_values(definition, one.type, one.document))
+          receiver_address(definition, sent->type, sent->document) !=
+              receiver_address(definition, one.type, one.document))
         return "it would move to another topic, while the old line keeps it";
     return change_.exported.takes_instruction ? change_.number_clash(outdated)
                                               : misread_lines(plan);

@@ -28,7 +28,6 @@
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
@@ -91,7 +90,7 @@ Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, clus
     : definition_{definition},
       epoch_{std::move(epoch)},
       port_{port},
-      is_blind_{is_idempotent && !compares_content(definition)},
+      is_blind_{is_idempotent && !definition.capabilities.compares_content},
       read_{collections_read(definition)},
       letters_{epoch_.adapter, {hub::letters}} {}
 

@@ -19,7 +19,6 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/reads.hpp"
@@ -36,11 +35,9 @@ namespace {
 class WholeInstruction final : public Mapping {
  public:
   WholeInstruction(std::string collection, const AdapterDefinition& definition)
-      : collection_{std::move(collection)}, symbols_{unit_symbols(definition.units)} {
-    adapter_.kind = definition.kind;
-    adapter_.library = definition.library;
-    adapter_.settings = definition.settings;
-  }
+      : collection_{std::move(collection)},
+        symbols_{unit_symbols(definition.units)},
+        form_{definition.capabilities.operation(collection_)} {}
 
   const std::string& name() const override { return name_; }
   std::uint64_t version() const override { return 1; }
@@ -54,9 +51,8 @@ class WholeInstruction final : public Mapping {
     // A unit without a symbol is an error only if the adapter writes it, which shows in a
     // comparison with another stand-in.
     if (!missing.code.empty()) {
-      const WrittenForm form{adapter_, collection_};
       MissingUnit other{"?"};
-      if (form.of(sent) != form.of(document_for(document, context, other)))
+      if (form_.written(sent) != form_.written(document_for(document, context, other)))
         return fail(Errc::invalid_argument,
                     fmt::format("[units] has no symbol for {}", missing.code));
     }
@@ -126,7 +122,7 @@ class WholeInstruction final : public Mapping {
 
   const std::string name_ = "instruction", collection_;
   const Value symbols_;
-  AdapterDefinition adapter_;  // Only the fields that decide what the adapter writes.
+  const OperationCapabilities form_;
 };
 
 // Returns whether the mapping depends on the unknown field. `is_read` tells whether the mapping

@@ -27,7 +27,6 @@
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/reads.hpp"
@@ -133,13 +132,13 @@ class InstructionExport {
   // Returns whether the receiver would see only that the withdrawal has no lines. That cancels
   // nothing, unless it deletes the earlier lines or the mapping has chosen that form.
   bool is_unrecognizable(const MappedEffect& withdrawal, const Mapped& active) const {
-    const WrittenForm form{change_.definition, withdrawal.type};
-    if (form.is_blank(withdrawal.document))
+    const OperationCapabilities& form = change_.definition.capabilities.operation(withdrawal.type);
+    if (form.writes_nothing && form.writes_nothing(withdrawal.document))
       return std::ranges::count(active.effects, withdrawal.type, &MappedEffect::type) != 0;
-    if (!sends_whole_instruction(change_.exported) || form.replaces_lines()) return false;
+    if (!sends_whole_instruction(change_.exported) || form.replaces_lines) return false;
     json::Value changed = withdrawal.document;
     changed.set("action", json::Value::string("change"));
-    return form.of(changed) == form.of(withdrawal.document);
+    return form.written(changed) == form.written(withdrawal.document);
   }
 
   // Withdraws the draft's sent operations, except for the keys in `kept`. Returns nothing if there
@@ -244,11 +243,11 @@ class InstructionExport {
     return {stays ? Kind::unchanged : Kind::none};
   }
 
-  // Returns whether a job still runs under another MQTT topic than the draft addresses.
+  // Returns whether a job still runs at another receiver than the draft addresses.
   bool is_moved(const Draft& draft) const {
     const bool was_withdrawn = previous_ && !previous_->is_active() && !change_.has_open_letter();
     return !was_withdrawn &&
-           change_.changes_topic(draft.mapped, (previous_ ? *previous_ : now_).mapped);
+           change_.changes_receiver(draft.mapped, (previous_ ? *previous_ : now_).mapped);
   }
 
   // Returns the last version of a moved job that addresses its old topic.
@@ -400,7 +399,7 @@ class InstructionExport {
     if (auto report = withdraw_earlier()) return *std::move(report);
     if (was_held_back() && change_.was_reported()) return change_.unsent_change(false);
     if (auto report = withdraw_after_filter_change()) return *std::move(report);
-    if (now_.mapping.skips_own_order() && change_.definition.kind == "edi" &&
+    if (now_.mapping.skips_own_order() && change_.definition.capabilities.is_trading_partner &&
         due_of(plan_.version.collection, plan_.version.value()) == Due::start)
       return change_.dead_letter(
           "{} was not sent, although its order came from this partner. Add the order's customer to "
@@ -481,7 +480,7 @@ class InstructionExport {
   // the whole document, which also covers fields that the receiver never saw.
   bool is_comparable(const EffectRow& sent) const {
     return !sent.document.is(json::Type::null) || !sent.written.empty() ||
-           WrittenForm{change_.definition, sent.type}.is_whole();
+           change_.definition.capabilities.operation(sent.type).is_whole();
   }
 
   // Handles a version that produces the same operations as before. A revision is sent again only if

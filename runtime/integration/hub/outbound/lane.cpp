@@ -22,11 +22,9 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/call_window.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
@@ -100,7 +98,7 @@ Millis left_of_lost_calls(const record::StateReader& view, const std::string& ad
 }  // namespace
 
 Lane::Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
-           Adapter& adapter, cluster::Port& port, Random& random)
+           ExtendedAdapter& adapter, cluster::Port& port, Random& random)
     : definition_{definition},
       epoch_{std::move(epoch)},
       number_{number},
@@ -111,12 +109,11 @@ Lane::Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t 
       breaker_{definition.effects.breaker_failures, definition.effects.breaker_pause},
       rate_{static_cast<double>(definition.effects.rate_per_second) /
             static_cast<double>(definition.effects.lanes)} {
-  if (auto* tester = dynamic_cast<TestsLookups*>(&adapter_))
-    tester->take_applied(
-        [&port, name = epoch_.adapter](const Effect& effect) -> Result<std::optional<Effect>> {
-          TRY_ASSIGN(const auto view, port.view());
-          return applied_near(*view, name, effect);
-        });
+  adapter_.take_applied(
+      [&port, name = epoch_.adapter](const Effect& effect) -> Result<std::optional<Effect>> {
+        TRY_ASSIGN(const auto view, port.view());
+        return applied_near(*view, name, effect);
+      });
 }
 
 bool Lane::is_ours(const std::string& subject) const {
@@ -205,7 +202,7 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
     waiting.must_look_up = may_have_been_sent(view, waiting.row);
   }
   waiting.due = std::max(waiting.due, quiet_at_);
-  if (restored_ != 0 && looks_up(waiting) && !has_key_locks(adapter_) &&
+  if (restored_ != 0 && looks_up(waiting) && !adapter_.locks_keys() &&
       may_repeat_lost_operation(view, waiting.row))
     waiting.due = std::max(waiting.due, lost_calls_end_);
   subjects_[waiting.row.subject].insert(position);
@@ -341,7 +338,7 @@ Result<Step> Lane::pass_heartbeat() {
     heartbeat_->due = port_.monotonic() + backoff_.after(heartbeat_->failures++);
     return Step::worked;
   }
-  if (ExchangeFiles* files = number_ == 0 ? exchange_files_of(adapter_) : nullptr)
+  if (ExchangeFiles* files = number_ == 0 ? adapter_.exchange_files() : nullptr)
     path_.files = files->uncollected().value_or(path_.files);
   path_.sent = heartbeat_->sent;
   path_.arrived = time_text(port_.wall());

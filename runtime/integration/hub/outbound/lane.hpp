@@ -30,7 +30,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/placement/region_role.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
@@ -70,7 +70,7 @@ class Lane {
  public:
   // Creates lane `number` out of `definition.effects.lanes`. All references must outlive the Lane.
   Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
-       Adapter& adapter, cluster::Port& port, Random& random);
+       ExtendedAdapter& adapter, cluster::Port& port, Random& random);
 
   // Does one piece of work. Returns Step::idle if there is none, and Step::ended if the adapter's
   // epoch has ended. After an error, such as an unreachable cluster or a commit with an unknown
@@ -191,7 +191,8 @@ class Lane {
   // exporter send the record under the next number.
   void skip_revision_number(Waiting& waiting, json::Value receipt,
                             std::vector<record::Action>& after);
-  // Turns the operation into a dead letter. With `missing`, it waits for that setting (holds.hpp).
+  // Turns the operation into a dead letter. With `missing`, it waits for that setting
+  // (MissingFact).
   void park(Waiting& waiting, LetterClass kind, const std::string& reason,
             std::vector<record::Action>& after, std::string missing = {});
   // Returns whether an operator has replayed the operation's dead letter.
@@ -201,7 +202,7 @@ class Lane {
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;
   const std::size_t number_;
-  Adapter& adapter_;
+  ExtendedAdapter& adapter_;
   cluster::Port& port_;
   LaneCounts counts_;
   // Reports the changes to this adapter's operations, dead letters and heartbeat rows.

@@ -14,11 +14,8 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
@@ -157,7 +154,7 @@ void Lane::note_result(Waiting& waiting) const {
 // Returns true, and records why, if the operation must not be sent yet.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
   const EffectRow& row = waiting.row;
-  const bool writes_file = loses_collected_files(definition_, effect.type);
+  const bool writes_file = definition_.capabilities.operation(effect.type).vanishes_when_collected;
   bool may_be_written = waiting.is_in_doubt;
   // An operator's replay overrides the checks of the lost period.
   if ((restored_ != 0 || role_.take_over) && !is_replayed(waiting)) {
@@ -170,7 +167,7 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
       return true;
     }
     // Such an external system would silently drop the operation.
-    if (view && adapter_.traits().idempotent && !compares_content(definition_) &&
+    if (view && adapter_.traits().idempotent && !definition_.capabilities.compares_content &&
         reuses_undone_key(**view, row)) {
       park(waiting, LetterClass::conflict, undone_key_reason, after);
       return true;
@@ -214,7 +211,8 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
   // Repeating this lookup cannot help, so an operator must decide about an operation that may have
   // been sent.
-  if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
+  if (!found && found.error().code == Errc::outcome_unknown &&
+      definition_.capabilities.has_undecidable_lookups) {
     call_succeeded();
     // With no attempts, a replay sends the operation instead of looking it up again.
     if (may_be_earlier) waiting.row.attempt = 0;
@@ -301,7 +299,7 @@ void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
     may_be_running = !is_replayed(waiting) && may_repeat_lost_operation(**view, waiting.row);
   }
   if (is_skipped) return skip_revision_number(waiting, Value::object(), after);
-  if (may_be_running && !definition_.effects.settle && !has_key_locks(adapter_))
+  if (may_be_running && !definition_.effects.settle && !adapter_.locks_keys())
     return park(waiting, LetterClass::conflict,
                 "the outcome of a call is unknown, and the lookup does not find the operation, but "
                 "the external system may still be processing it. In [effects], declare how long "
@@ -356,7 +354,7 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   waiting.row.receipt = kept_receipt(std::move(receipt));
   waiting.row.detail.clear();
   note_result(waiting);
-  if (definition_.kind == "http") drop_long_response(waiting.row.receipt);
+  if (definition_.capabilities.returns_responses) drop_long_response(waiting.row.receipt);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
   const std::string letter = letter_key(epoch_.adapter, "out", waiting.row.key);
   if (!released_.contains(letter)) return;
@@ -439,16 +437,16 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
   const auto instructs = [&row](const ExportDefinition& exported) {
     return exported.takes_instruction && exported.collection == row.source_collection;
   };
-  if (definition_.kind != "mqtt" || row.source_collection != "production_orders" ||
+  if (row.source_collection != "production_orders" ||
       waiting.failures - waiting.declined <= (most != 0 ? most : unanswered_max) ||
       std::ranges::none_of(definition_.exports, instructs))
     return false;
-  const json::Array topic = topic_values(definition_, row.type, row.document);
+  const json::Array address = receiver_address(definition_, row.type, row.document);
   return std::ranges::any_of(subjects_.at(row.subject), [&](const QueuePosition& position) {
     const EffectRow& later = effects_.at(position).row;
     return (later.type == row.type || row.key.ends_with("/withdrawal")) &&
            later.source_key == row.source_key &&
-           topic_values(definition_, later.type, later.document) != topic;
+           receiver_address(definition_, later.type, later.document) != address;
   });
 }
 
@@ -457,7 +455,7 @@ bool Lane::strands_moved_job(const Waiting& waiting) const {
 // external system would then still be left with the later, outdated revision.
 bool Lane::is_overtaken(const Waiting& waiting) {
   const EffectRow& row = waiting.row;
-  if (!waiting.must_look_up || !compares_content(definition_)) return false;
+  if (!waiting.must_look_up || !definition_.capabilities.compares_content) return false;
   if (const auto view = port_.view(); !view || !is_news(**view, row)) return false;
   const std::uint64_t next = revision_number(row) + 1;
   return has_revision(adapter_, row, row.type, next) ||

@@ -4,10 +4,9 @@
 #include <set>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
@@ -71,24 +70,17 @@ bool may_date_from_loss(const record::StateReader& view, const EffectRow& row) {
 }
 
 bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& row) {
+  const auto& fields = definition.capabilities.operation(row.type).lookup_fields;
+  if (!fields) return false;
+  // If a field of the lookup, such as /revision, holds the revision number, the lookup identifies
+  // this very operation.
   const std::string number = row.key.substr(row.key.rfind('/') + 1);
-  if (definition.kind != "http") return false;
-  std::string asked;
-  for (const json::Value& out : json::items_at(definition.settings, "out")) {
-    if (text_of(out, "type") != row.type || out.find("lookup_done") != nullptr) continue;
-    for (const char* name : {"lookup", "lookup_body", "lookup_match"})
-      if (const json::Value* part = out.find(name)) json::append_text(asked, *part);
-  }
-  // If a placeholder of the lookup, such as {/revision}, yields the revision number, the lookup
-  // identifies this very operation.
-  for (auto at = asked.find("{/"); at != std::string::npos; at = asked.find("{/", at + 1)) {
-    const json::Value* field =
-        json::find(row.document, asked.substr(at + 1, asked.find('}', at) - at - 1));
-    if (field != nullptr && !row.content.empty() &&
-        (*field == json::Value::string(number) || json::to_text(*field) == number))
-      return false;
-  }
-  return !asked.empty() && asked.find("{key}") == std::string::npos;
+  const auto holds_number = [&](const std::string& pointer) {
+    const json::Value* field = json::find(row.document, pointer);
+    return field != nullptr &&
+           (*field == json::Value::string(number) || json::to_text(*field) == number);
+  };
+  return row.content.empty() || std::ranges::none_of(*fields, holds_number);
 }
 
 bool follows_earlier_revision(cluster::Port& port, const EffectRow& row) {
@@ -98,17 +90,17 @@ bool follows_earlier_revision(cluster::Port& port, const EffectRow& row) {
          find_value(**view, hub::effects, effect_key(row.adapter, unnumbered_key(row)));
 }
 
-bool has_revision(Adapter& adapter, const EffectRow& row, const std::string& type,
+bool has_revision(ExtendedAdapter& adapter, const EffectRow& row, const std::string& type,
                   std::uint64_t number) {
   const Effect effect{key_numbered(row, number), type, row.subject, row.document};
-  return knows_key(adapter, effect).value_or(false);
+  return adapter.has_key(effect).value_or(false);
 }
 
-bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
+bool is_used_by_other_type(cluster::Port& port, ExtendedAdapter& adapter,
                            const AdapterDefinition& definition, const EffectRow& row,
                            std::uint64_t number) {
   std::set<std::string> types;
-  if (const auto view = port.view(); view && compares_content(definition) &&
+  if (const auto view = port.view(); view && definition.capabilities.compares_content &&
                                      has_lost_operations(**view, row.adapter) &&
                                      !row.content.empty())
     types = other_types_of(**view, definition, row);

@@ -34,11 +34,11 @@ bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& 
 bool follows_earlier_revision(cluster::Port& port, const EffectRow& row);
 
 // Returns whether the external system has this revision number of the operation's object.
-bool has_revision(Adapter& adapter, const EffectRow& row, const std::string& type,
+bool has_revision(ExtendedAdapter& adapter, const EffectRow& row, const std::string& type,
                   std::uint64_t number);
 
 // Returns whether an operation of another type used this revision number during the lost period.
-bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
+bool is_used_by_other_type(cluster::Port& port, ExtendedAdapter& adapter,
                            const AdapterDefinition& definition, const EffectRow& row,
                            std::uint64_t number);
 

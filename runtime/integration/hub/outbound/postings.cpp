@@ -6,7 +6,6 @@
 #include <map>
 
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
@@ -141,12 +140,11 @@ LetterRow letter_of_step(const EffectRow& step, LetterClass kind, const std::str
   return letter;
 }
 
-// Only an HTTP adapter, or an adapter that compares content, is known to have changed nothing when
-// an operation is rejected. Other kinds may have applied a part of it. For example, the Tryton
-// adapter would finish the draft that it has already created with the old content.
+// An adapter may have applied a part of a rejected operation, unless it states otherwise. It might
+// then finish a draft that it has already created with the old content.
 bool may_map_again(const record::StateReader& view, const AdapterDefinition& definition,
                    const LetterRow& letter, const EffectRow& step) {
-  return (definition.kind == "http" || compares_content(definition)) &&
+  return definition.capabilities.rejects_whole &&
          (letter.kind == to_string(LetterClass::refused) ||
           letter.kind == to_string(LetterClass::unparsable)) &&
          !letter.edited && step.receipt.is(json::Type::null) &&

@@ -249,13 +249,17 @@ class RecordExport {
     });
   }
 
-  // Returns whether a production order (job) would go to another MQTT topic, while its old line
+  // Returns whether a production order (job) would go to another receiver, while its old line
   // still has it. A mapping of plain records cannot withdraw it there.
   bool moves_job(const Mapped& mapped) const {
-    if (change_.definition.kind != "mqtt" || change_.is_approved()) return false;
+    const auto has_address = [](const auto& entry) { return !entry.second.address_fields.empty(); };
+    const Capabilities& capabilities = change_.definition.capabilities;
+    const bool has_receivers = !capabilities.other_operations.address_fields.empty() ||
+                               std::ranges::any_of(capabilities.operations, has_address);
+    if (!has_receivers || change_.is_approved()) return false;
     const bool was_withdrawn = change_.follows_before() && !change_.has_open_letter() &&
                                due_of(collection_, earlier_value()) == Due::withdrawal;
-    return !was_withdrawn && change_.changes_topic(mapped, map_sendable(earlier_value()));
+    return !was_withdrawn && change_.changes_receiver(mapped, map_sendable(earlier_value()));
   }
 
   // Returns the report for an order that was never sent, although work on it has begun. That is

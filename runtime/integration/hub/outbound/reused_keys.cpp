@@ -14,7 +14,6 @@
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/record/regions/conflicts.hpp"
@@ -174,8 +173,8 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   if (const auto row = plan.row(hub::effects, effect_key(plan.adapter, sent.key));
       row && is_shrunk(*row))
     return has_document(*row, effect.document);
-  const WrittenForm form{plan.definition, effect.type};
-  const Value old = form.of(sent.document), now = form.of(effect.document);
+  const OperationCapabilities& form = plan.definition.capabilities.operation(effect.type);
+  const Value old = form.written(sent.document), now = form.written(effect.document);
   if (old == now) return true;
   using namespace std::chrono_literals;
   RecordVersion rewritten = plan.version;
@@ -186,7 +185,8 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
   const Mapped again = plan.map(rewritten).value_or(Mapped{});
   const auto later = std::ranges::find(again.effects, effect.key, &MappedEffect::key);
-  return later != again.effects.end() && agrees_where_stable(old, now, form.of(later->document));
+  return later != again.effects.end() &&
+         agrees_where_stable(old, now, form.written(later->document));
 }
 
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,

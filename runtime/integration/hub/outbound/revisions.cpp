@@ -37,7 +37,6 @@
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
-#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -307,7 +306,7 @@ std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::str
 bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
                      MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
-  if (!WrittenForm{plan.definition, effect.type}.is_whole())
+  if (!plan.definition.capabilities.operation(effect.type).is_whole())
     row.written = written_hash(plan, effect);
   // Step 1. `start` is the first number of the current series. `number` is 0 if the object has no
   // known revision.

@@ -35,6 +35,7 @@
 
 namespace mainstay::integration {
 
+using cluster::ActorMail;
 using json::Value;
 
 namespace {

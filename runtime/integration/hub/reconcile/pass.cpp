@@ -18,10 +18,9 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/final_status.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/declaration.hpp"
@@ -113,7 +112,7 @@ void find_job_by_number(const record::StateReader& view, MappedRecord& job) {
 }  // namespace
 
 ReconcilePass::ReconcilePass(const AdapterDefinition& definition, const ReconcileDefinition& what,
-                             Adapter& adapter, cluster::Port& port)
+                             ExtendedAdapter& adapter, cluster::Port& port)
     : definition_{definition}, what_{what}, adapter_{adapter}, port_{port} {
   const auto pointers = [](Where texts) {
     for (auto& [pointer, value] : texts)
@@ -156,9 +155,8 @@ Result<PassResult> ReconcilePass::run() {
     after = page.next;
   } while (!after.empty());
   TRY_ASSIGN(const auto view, port_.view());
-  const auto* past = dynamic_cast<const ObservesPast*>(&adapter_);
   std::optional<WallTime> observed = stated_cutoff_;
-  if (!observed && past != nullptr) observed = past->observed_at();
+  if (!observed) observed = adapter_.observed_at();
   const WallTime known_until = std::min(result_.cut, observed.value_or(result_.cut));
   // If the external data is an earlier snapshot, balances can be rolled back to its time. Records
   // cannot, so those that have changed since count as pending.
@@ -196,8 +194,9 @@ Result<void> ReconcilePass::take(const Observed& observed) {
   // The ID of a file's row changes with each file, so its content identifies the object.
   if (!mapped)
     return add({DifferenceKind::unexpected,
-                reads_files(definition_) ? hex_of(xxh3_128(json::canonical_text(observed.document)))
-                                         : observed.id,
+                definition_.capabilities.exchanges_files
+                    ? hex_of(xxh3_128(json::canonical_text(observed.document)))
+                    : observed.id,
                 observed.id,
                 {{"", Value{}, Value::string(mapped.error().message)}}});
   TRY_ASSIGN(const auto view, port_.view());

@@ -23,8 +23,8 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
 #include "runtime/integration/canonical/item_units.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
@@ -52,7 +52,7 @@ class ReconcilePass {
  public:
   // All references must outlive this object, which is used for a single run.
   ReconcilePass(const AdapterDefinition& definition, const ReconcileDefinition& what,
-                Adapter& adapter, cluster::Port& port);
+                ExtendedAdapter& adapter, cluster::Port& port);
 
   // Runs the comparison. Passes on errors from reading the external system or the cluster. It also
   // fails with too_large (too many items or differences), not_found (the collection does not exist)
@@ -142,7 +142,7 @@ class ReconcilePass {
 
   const AdapterDefinition& definition_;
   const ReconcileDefinition& what_;
-  Adapter& adapter_;
+  ExtendedAdapter& adapter_;
   cluster::Port& port_;
   Where where_, except_;  // The filters, with all names as JSON pointers.
   PassResult result_;

@@ -16,7 +16,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
@@ -142,8 +141,8 @@ ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass
   return row;
 }
 
-Reconciler::Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
-                       cluster::Port& port)
+Reconciler::Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch,
+                       ExtendedAdapter& adapter, cluster::Port& port)
     : definition_{definition}, epoch_{std::move(epoch)}, adapter_{adapter}, port_{port} {}
 
 Result<void> Reconciler::write(std::vector<Action> actions,
@@ -460,7 +459,7 @@ Result<Repair> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::s
     return Repair::effect;
   }
   // A file that is still there, or is in the done directory, would not be written again.
-  if (reads_files(definition_) && effect.state == EffectState::acknowledged) {
+  if (definition_.capabilities.exchanges_files && effect.state == EffectState::acknowledged) {
     const auto file = adapter_.lookup({effect.key, effect.type, effect.subject, effect.document});
     if (file && *file) return Repair::already_received;
   }

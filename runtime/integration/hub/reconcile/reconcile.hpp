@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "runtime/cluster/port.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
@@ -52,7 +52,7 @@ struct RepairCounts {
 class Reconciler {
  public:
   // All references must outlive the Reconciler.
-  Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
+  Reconciler(const AdapterDefinition& definition, AdapterEpoch epoch, ExtendedAdapter& adapter,
              cluster::Port& port);
 
   // Runs one `reconcile` or `repair` command, or one reconciliation that is due. It fails if the
@@ -100,7 +100,7 @@ class Reconciler {
 
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;
-  Adapter& adapter_;
+  ExtendedAdapter& adapter_;
   cluster::Port& port_;
   Millis pause_{};
   bool ended_ = false;

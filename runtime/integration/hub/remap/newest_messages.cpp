@@ -5,12 +5,11 @@
 
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 
 namespace mainstay::integration {
 
@@ -61,7 +60,8 @@ std::optional<PastMessage> accepted_message(const record::StateReader& view,
   if (has_unresolved_letter(view, identity) || has_edited_letter(view, identity))
     return std::nullopt;
   PastMessage past{message, &definition.source->contract_of(message.type)};
-  past.is_polled = definition.kind == "tryton" || poll_of(definition, message.type) != nullptr;
+  past.is_polled = definition.capabilities.tracks_items(message.type) ||
+                   definition.capabilities.message(message.type).reading == Reading::scans;
   const Remembered known = remembered_ever(view, definition, message);
   past.is_known = known.is_same;
   if (past.is_polled) past.replaced = known.state_revision;

@@ -8,7 +8,6 @@
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
-#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
@@ -34,8 +33,8 @@ constexpr const char* merged_reason =
 const char* refusal_of_type(const AdapterDefinition& definition, const std::string& type) {
   if (definition.source->contract_of(type).messages == Contract::Messages::changes)
     return merged_reason;
-  return definition.kind == "mqtt" || consumes_messages(definition, type) ? no_past_reason
-                                                                          : nullptr;
+  const Reading reading = definition.capabilities.message(type).reading;
+  return reading == Reading::streams || reading == Reading::consumes ? no_past_reason : nullptr;
 }
 
 record::Declaration declaration_in(const record::StateReader& view, const std::string& collection) {
@@ -121,7 +120,7 @@ Result<Step> SourceRemap::begin() {
         continue;
       }
       types_.insert(type);
-      ranges_.insert(reads_files(definition) ? "" : type);
+      ranges_.insert(definition.capabilities.exchanges_files ? "" : type);
       mappings_.insert(mapping->name());
       run.add_mapping(*mapping);
       for (const std::string& collection : mapping->collections()) {

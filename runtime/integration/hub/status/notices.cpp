@@ -111,26 +111,27 @@ record::Action dismiss_notice(std::string_view adapter, std::string_view id, con
                     dismissed_row(notice.detail));
 }
 
-void connect_notices(ReportsNotices& adapter, cluster::Port& port, const AdapterEpoch& epoch) {
-  adapter.take_notice_sink([&port, epoch](const std::vector<Notice>& notices,
-                                          std::string_view whole_kind) -> Result<void> {
+NoticeBoard notice_board(cluster::Port& port, const AdapterEpoch& epoch) {
+  NoticeBoard board;
+  board.sink = [&port, epoch](const std::vector<Notice>& notices,
+                              std::string_view whole_kind) -> Result<void> {
     // Step::ended means that the adapter's epoch has ended. It is ignored here, because the
     // worker's own commit then fails too.
     const auto step = report_notices(port, epoch, notices, whole_kind);
     if (!step) return fail(Errc::unavailable, step.error().message);
     return {};
-  });
-  adapter.take_notice_reader(
-      [&port, epoch](std::string_view kind) -> Result<std::vector<std::string>> {
-        TRY_ASSIGN(const auto view, port.view());
-        std::vector<std::string> documents;
-        scan_notices(*view, epoch.adapter, key_part(kind) + "/",
-                     [&](std::string_view, const Notice& notice) {
-                       if (notice.kind == kind) documents.push_back(notice.document);
-                       return notice.kind == kind;
-                     });
-        return documents;
-      });
+  };
+  board.reader = [&port, epoch](std::string_view kind) -> Result<std::vector<std::string>> {
+    TRY_ASSIGN(const auto view, port.view());
+    std::vector<std::string> documents;
+    scan_notices(*view, epoch.adapter, key_part(kind) + "/",
+                 [&](std::string_view, const Notice& notice) {
+                   if (notice.kind == kind) documents.push_back(notice.document);
+                   return notice.kind == kind;
+                 });
+    return documents;
+  };
+  return board;
 }
 
 }  // namespace mainstay::integration

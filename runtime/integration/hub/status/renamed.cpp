@@ -47,15 +47,18 @@ bool has_vanished(const placement::Health& old, const placement::Health& fresh) 
 std::string target_of(const AdapterDefinition& definition) {
   using json::Value;
   Value address = Value::object();
-  for (const char* name : {"connection", "url", "database", "host", "port", "listen", "directory",
-                           "in_directory", "partner_id"})
+  for (const std::string& name : definition.capabilities.address_settings)
     if (const Value* value = definition.settings.find(name)) address.set(name, *value);
-  // For a plug-in adapter, any setting may be the address, so all settings are hashed.
-  if (address.members().empty() || !definition.library.empty())
-    return hex_of(
-        xxh3_128(definition.kind + json::canonical_text(without_secrets(definition.settings))));
+  // If the kind names no address, any setting may be the address, so all settings are hashed.
+  const bool has_address = !address.members().empty();
+  // Without stated secrets, definition_without_secrets() would hide the whole address.
+  if (!has_address || !definition.capabilities.secrets) {
+    const Value visible = without_secrets(has_address ? address : definition.settings);
+    return hex_of(xxh3_128(definition.kind + json::canonical_text(visible)));
+  }
   return hex_of(xxh3_128(json::canonical_text(definition_without_secrets(
-      Value::object({{"kind", Value::string(definition.kind)}, {"settings", address}})))));
+      Value::object({{"kind", Value::string(definition.kind)}, {"settings", address}}),
+      definition.capabilities))));
 }
 
 std::string predecessor_of(const record::StateReader& view, const std::vector<PathRow>& paths) {
@@ -79,9 +82,9 @@ std::vector<record::Action> pause_if_renamed(const record::StateReader& view,
   const std::string& name = definition.name;
   if (has_rows_of(view, hub::paths, name) || has_rows_of(view, hub::positions, name)) return {};
   std::vector<PathRow> paths = paths_of(view, definition, {});
-  // With the setting `marker_name`, an ODBC adapter recognizes the rows that it has written under
-  // its first name. It would not send anything twice, so only its inbound side is checked.
-  if (const std::string first = text_of(definition.settings, "marker_name");
+  // An adapter that recognizes what it has written under its first name would not send anything
+  // twice, so only its inbound side is checked.
+  if (const std::string& first = definition.capabilities.marker_name;
       !first.empty() && first != name)
     std::erase_if(paths, [](const PathRow& path) { return path.path == export_path; });
   if (predecessor_of(view, paths).empty()) return {};

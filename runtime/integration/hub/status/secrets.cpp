@@ -140,19 +140,19 @@ std::string shown_url(std::string_view url) {
   return shown;
 }
 
-// Hides a connection string from the first parameter that may be secret. ODBC and libpq quote
+// Hides a connection string from the first parameter that may be secret. Drivers quote
 // differently, so the end of that parameter cannot be found reliably.
-std::string shown_connection(std::string_view text, bool is_odbc) {
+std::string shown_connection(std::string_view text, bool has_semicolons) {
   if (text.starts_with("postgres://") || text.starts_with("postgresql://")) return shown_url(text);
   std::string shown;
   while (!text.empty()) {
-    const std::string_view parameter = take_until(text, is_odbc ? ";" : " \t\r\n");
+    const std::string_view parameter = take_until(text, has_semicolons ? ";" : " \t\r\n");
     const bool is_harmless =
         is_among(folded(parameter.substr(0, parameter.find('='))),
                  {"", "dsn", "driver", "server", "host", "hostaddr", "port", "database", "dbname",
                   "uid", "user", "sslmode", "charset", "service", "passfile"});
     // Oracle also accepts user/password@database instead of a name.
-    const bool has_login = is_odbc && parameter.find_first_of("/@") != nowhere &&
+    const bool has_login = has_semicolons && parameter.find_first_of("/@") != nowhere &&
                            !folded(parameter).starts_with("driver");
     if (!is_harmless || has_login || mentions_secret(parameter)) return shown.append(hidden);
     shown.append(parameter).append(text.substr(0, 1));
@@ -203,34 +203,32 @@ void hide_recognized(Value& value) {
                                                         : with_shown_urls(value.text()));
 }
 
-void hide_in_setting(const std::string& kind, const std::string& name, Value& value) {
-  const bool is_http = kind == "http";
-  // These settings only say where a secret is, such as in which file or header.
-  const bool names_a_location =
-      name.ends_with("_file") || name.ends_with("_files") ||
-      (is_http && is_among(name, {"token", "token_header", "token_parameter"}));
-  if (names_a_location) return;
-  const bool is_url = is_among(name, {"url", "token_url", "proxy", "host"}) ||
-                      (is_http && is_among(name, {"path", "lookup", "probe", "csrf_path"}));
-  // These settings hold free-form content that is sent to the server. "user" is included because
-  // some APIs take their key as the user name.
-  const bool is_sent_freely =
-      is_http && is_among(name, {"body", "lookup_body", "parameters", "claims", "signed_text",
-                                 "prefix", "user"});
+void hide_in_setting(const std::map<std::string, Secrecy>& stated, const std::string& name,
+                     Value& value) {
+  const auto entry = stated.find(name);
+  const auto is_stated = [&](Secrecy secrecy) {
+    return entry != stated.end() && entry->second == secrecy;
+  };
+  if (is_stated(Secrecy::whole)) return hide_values(value);
+  // A setting that names a file only says where a secret is.
+  if (is_stated(Secrecy::none) || name.ends_with("_file") || name.ends_with("_files")) return;
+  const bool is_url =
+      is_stated(Secrecy::url) || is_among(name, {"url", "token_url", "proxy", "host"});
+  const bool is_connection = is_stated(Secrecy::connection) || name == "connection";
   if (is_url && value.is(Type::string)) {
     value = Value::string(shown_url(value.text()));
-  } else if (name == "connection" && value.is(Type::string)) {
-    value = Value::string(shown_connection(value.text(), kind == "odbc"));
-  } else if (is_sent_freely || is_secret_name(name) || (kind == "mqtt" && name == "username")) {
+  } else if (is_connection && value.is(Type::string)) {
+    value = Value::string(shown_connection(value.text(), is_stated(Secrecy::connection)));
+  } else if (is_secret_name(name)) {
     hide_values(value);
   } else if (value.is(Type::object)) {
     for (auto& [inner, member] : value.members())
       if (name != "headers")
-        hide_in_setting(kind, inner, member);
+        hide_in_setting(stated, inner, member);
       else if (!is_among(lower(inner), {"accept", "accept-language", "content-type", "prefer"}))
         hide_values(member);
   } else if (value.is(Type::array)) {
-    for (Value& item : value.items()) hide_in_setting(kind, name, item);
+    for (Value& item : value.items()) hide_in_setting(stated, name, item);
   } else {
     hide_recognized(value);
   }
@@ -238,15 +236,12 @@ void hide_in_setting(const std::string& kind, const std::string& name, Value& va
 
 }  // namespace
 
-Value definition_without_secrets(Value definition) {
+Value definition_without_secrets(Value definition, const Capabilities& capabilities) {
   Value* settings = definition.find("settings");
   if (settings == nullptr) return definition;
-  const std::string kind = text_of(definition, "kind");
-  // Any setting of a plug-in may be secret, so all are hidden. An empty `library` does not rule out
-  // a plug-in, because another definition may load it. The kind is therefore checked too.
-  if (text_of(definition, "library").empty() &&
-      is_among(kind, {"edi", "file", "http", "mqtt", "odbc", "postgres", "tryton"}))
-    hide_in_setting(kind, "settings", *settings);
+  // Unless the kind has stated its secrets, any setting may be one.
+  if (capabilities.secrets)
+    hide_in_setting(*capabilities.secrets, "settings", *settings);
   else
     hide_values(*settings);
   return definition;

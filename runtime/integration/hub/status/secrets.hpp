@@ -5,12 +5,13 @@
 #pragma once
 
 #include "runtime/base/json.hpp"
+#include "runtime/integration/capabilities.hpp"
 
 namespace mainstay::integration {
 
 // Hides the secrets in a definition's settings. `definition` is the parsed TOML file, so it has no
-// comments.
-json::Value definition_without_secrets(json::Value definition);
+// comments. `capabilities` are those of its kind.
+json::Value definition_without_secrets(json::Value definition, const Capabilities& capabilities);
 
 // Hides the secrets in a mapping or its output. There, a secret can be recognized only by its field
 // name or its appearance, such as "Bearer …".

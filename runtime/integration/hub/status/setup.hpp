@@ -13,36 +13,20 @@ namespace mainstay::integration {
 inline constexpr const char* source_notice = "source_setup";
 inline constexpr const char* destination_notice = "destination_setup";
 
-struct SetupCheck {
-  std::string subject;       // The object that was checked, such as a table.
-  std::string problem = {};  // Empty if the check passed.
-};
-
-// An additional base class for an adapter that can inspect its external system without changing it.
-// The methods return an error if that system is unreachable.
-class ChecksSetup {
- public:
-  virtual ~ChecksSetup() = default;
-  // Checks for conditions under which fetch() would silently miss messages.
-  virtual Result<std::vector<SetupCheck>> check_source() { return std::vector<SetupCheck>{}; }
-  // Returns one check for each type of operation. A problem makes all such operations fail.
-  virtual Result<std::vector<SetupCheck>> check_destinations() = 0;
-};
-
 // Runs an adapter's checks periodically, and reports their problems as notices. It is not
 // thread-safe.
 class SetupWatch {
  public:
   // Both references must outlive this object.
-  SetupWatch(ChecksSetup& adapter, const ReportsNotices& notices)
+  SetupWatch(ExtendedAdapter& adapter, const NoticeBoard& notices)
       : adapter_{adapter}, notices_{notices} {}
 
   void watch_source(MonotonicTime now);
   void watch_destinations(MonotonicTime now);
 
  private:
-  ChecksSetup& adapter_;
-  const ReportsNotices& notices_;
+  ExtendedAdapter& adapter_;
+  const NoticeBoard& notices_;
   MonotonicTime next_source_check_{}, next_destination_check_{};
 };
 

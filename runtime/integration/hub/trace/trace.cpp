@@ -342,7 +342,7 @@ class Tracer {
   std::vector<std::string> keys_at(const NameField& field, const std::string& wanted) {
     std::vector<std::string> found;
     const auto row = view_.find_collection(field.collection);
-    const bool own = field.collection.starts_with(hub_prefix);
+    const bool own = field.collection.starts_with(record::hub_prefix);
     if (!row || (!own && !may_see_(field.collection))) return found;
     const auto examine = [&](std::string_view key) {
       const auto value = value_of(field.collection, key);

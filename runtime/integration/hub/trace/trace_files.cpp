@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
 
 namespace mainstay::integration {
 

@@ -6,8 +6,6 @@
 
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/placement/pause.hpp"
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/verification.hpp"
 #include "runtime/operations/upgrade/plan.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -24,37 +22,34 @@ std::vector<record::Action> forget_upgrade(const record::StateReader& view) {
 
 }  // namespace
 
-std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined) {
+std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined,
+                                            const RestoreSteps& steps) {
   std::vector<record::Action> all;
   const auto add = [&all](std::vector<record::Action> more) {
     std::move(more.begin(), more.end(), std::back_inserter(all));
-  };
-  // The restored records may predate the first adapter or service. `provide` therefore declares a
-  // collection if the records lack it.
-  const auto provide = [&view, &add](const std::string& name, const std::string& declaration) {
-    if (!view.find_collection(name)) add(record::declare_rows(name, declaration).actions);
   };
   // Adds the adapters and services that the restored records know to those that are defined on the
   // host.
   defined.adapters.merge(placement::defined_in(view, placement::adapters));
   defined.services.merge(placement::defined_in(view, placement::services));
-  if (!defined.adapters.empty())
-    for (const auto& one : integration::hub_collections()) provide(one.name, one.declaration);
-  if (!defined.services.empty()) provide(placement::services.placed, "{}");
+  // The restored records may predate the first adapter or service, and then lack their collections.
+  if (!defined.adapters.empty()) add(steps.declare_missing(view));
+  if (!defined.services.empty() && !view.find_collection(placement::services.placed))
+    add(record::declare_rows(placement::services.placed, "{}").actions);
   add(placement::pause_all(view, placement::adapters, defined.adapters));
-  add(integration::begin_verification(view, defined.adapters));
+  add(steps.verify(view, defined.adapters));
   add(placement::pause_all(view, placement::services, defined.services));
   add(forget_upgrade(view));
   return all;
 }
 
-std::vector<record::Action> rest_known_kinds(const record::StateReader& view,
-                                             DefinedNames defined) {
+std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined,
+                                             const RestoreSteps& steps) {
   // The `placed` collection records which node runs each adapter or service. If it is missing, none
   // of them has ever run.
   if (!view.find_collection(placement::adapters.placed)) defined.adapters.clear();
   if (!view.find_collection(placement::services.placed)) defined.services.clear();
-  std::vector<record::Action> all = rest_everything(view, std::move(defined));
+  std::vector<record::Action> all = rest_everything(view, std::move(defined), steps);
   // A restore plan of format 1 (release 0.6.0) creates no collections, and writes only to those
   // that exist.
   std::erase_if(all, [&view](const record::Action& action) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "runtime/operations/backup/format/catalogue.hpp"
+#include "runtime/operations/backup/restore/restore_steps.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
 
@@ -20,12 +21,13 @@ struct DefinedNames {
 };
 
 // Returns the actions that pause all adapters and services, both those in the records and those in
-// `defined`. The actions also start the verification after a restore for every adapter
-// (runtime/integration/hub/verification.hpp).
-std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
+// `defined`. They include the actions of `steps`, which start the verification of every adapter.
+std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined,
+                                            const RestoreSteps& steps);
 // Like rest_everything(), but for a restore plan of format 1, which must behave as in release
 // 0.6.0. It pauses no adapters if no adapter has ever run, and no services if no service has.
-std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined);
+std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined,
+                                             const RestoreSteps& steps);
 
 // Returns the actions that record the origin of the restored data in the state row of each backup
 // service. The data comes from cluster `source`, and `restored` holds its counters at the restore
@@ -43,8 +45,8 @@ Ancestry ancestry_in(const record::StateReader& view, ClusterId own);
 // state, so that the region is not mistaken for the peer's successor in a shared repository.
 std::vector<record::Action> forget_peer_state(const record::StateReader& view);
 
-// Returns the adapters and services in `on_host` that rest_everything(view, planned) does not
-// pause.
+// Returns the adapters and services in `on_host` that rest_everything() does not pause if it is
+// given `planned`.
 std::vector<std::string> left_running(const record::StateReader& view, DefinedNames planned,
                                       const DefinedNames& on_host);
 

@@ -6,8 +6,6 @@
 #include <fmt/ranges.h>
 
 #include "runtime/base/time_text.hpp"
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/operations/backup/survey.hpp"
 #include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_commands.hpp"
@@ -117,20 +115,19 @@ void add_token_write(const record::StateReader& restored, const std::string& id,
   }
 }
 
-// Adds to `log` the changes of tokens, text erasures and outbound operations (`effects`) in one
-// command. This includes the writes in a page from the other region. A write with an empty value is
-// a deletion.
+// Adds to `log` the changes of tokens, text erasures and outbound operations in one command. This
+// includes the writes in a page from the other region. A write with an empty value is a deletion.
 void add_undone_command(const record::StateReader& restored, const record::Command& command,
-                        LateArrivals& late, UndoneLog& log) {
+                        const RestoreSteps& steps, LateArrivals& late, UndoneLog& log) {
   const auto add = [&](const auto& write) {
     if (write.collection == record::system_collection::tokens)
       add_token_write(restored, write.key, write.value.view(), log);
     if (write.collection == record::system_collection::audit &&
         text_of(json::parse(write.value.view()).value_or(json::Value{}), "what") == "erase text")
       log.has_erasure = true;
-    if (write.collection != integration::hub::effects) return;
+    if (!steps.holds_operations(write.collection)) return;
     if (log.operations.size() < undone_operations_max)
-      integration::list_undone(restored, write.key, write.value.view(), log.operations);
+      steps.add_undone(restored, write.key, write.value.view(), log.operations);
     else
       log.error = Error{Errc::too_large, "it has too many outbound operations"};
   };
@@ -147,7 +144,8 @@ void add_undone_command(const record::StateReader& restored, const record::Comma
 
 UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
-                          consensus::Index last, const Clusters& successors) {
+                          consensus::Index last, const Clusters& successors,
+                          const RestoreSteps& steps) {
   UndoneLog log;
   LateArrivals late{restored, moment};
   // Reads the log of cluster `id` after the entry `after` and up to `end`. Without `after`, it
@@ -171,7 +169,7 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
         late.add_entry(decoded);
         for (const record::Batch& batch : decoded.batches)
           for (const record::Command& command : batch.commands)
-            add_undone_command(restored, command, late, log);
+            add_undone_command(restored, command, steps, late, log);
       }
     }
     if (done < end) return fail(Errc::not_found, "it ends before the last backup");
@@ -186,7 +184,7 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
     const auto earlier = log.operations;
     if (const auto ended = read(later.cluster, std::nullopt, later.end); !ended)
       log.error = ended.error();
-    integration::mark_disputed(earlier, log.operations);
+    steps.dispute_undone(earlier, log.operations);
   }
   std::erase_if(log.new_tokens, [](const auto& one) { return one.second.is(json::Type::null); });
   late.report(log);

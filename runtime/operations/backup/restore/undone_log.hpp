@@ -9,16 +9,14 @@
 #include "runtime/operations/backup/format/segment.hpp"
 #include "runtime/operations/backup/lineage.hpp"
 #include "runtime/operations/backup/restore/rebuild_plan.hpp"
+#include "runtime/operations/backup/restore/restore_steps.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::backup {
 
 struct UndoneLog {
-  // The outbound operations (the hub's actions in external systems) that were completed or
-  // discarded after the restore point. Each value is the action that stores one of them in the
-  // restored cluster.
-  std::map<std::string, record::Action> operations;
+  UndoneOperations operations;
   std::set<std::string> revoked_tokens;  // The IDs of restored tokens that were revoked later.
   // The rows of the tokens that were created after the restore point and not revoked, by ID.
   std::map<std::string, json::Value> new_tokens;
@@ -41,7 +39,8 @@ struct UndoneLog {
 // requested it.
 UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, ClusterId cluster,
                           const record::StateReader& restored, const Moment& moment,
-                          consensus::Index last, const Clusters& successors);
+                          consensus::Index last, const Clusters& successors,
+                          const RestoreSteps& steps);
 
 // Returns a message which says that the backup has the other region's writes only up to
 // `pairing.position_millis`.

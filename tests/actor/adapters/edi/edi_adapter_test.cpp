@@ -378,7 +378,7 @@ TEST_F(EdiAdapterTest, ControlNumbersAreCountedUp) {
   LabNumbers numbers;
   const auto counting = [&] {
     auto adapter = make();
-    dynamic_cast<integration::Numbered&>(*adapter).take_numbers(numbers);
+    dynamic_cast<integration::ExtendedAdapter&>(*adapter).take_numbers(numbers);
     return adapter;
   };
   const auto sent = [&](const std::string& key) {
@@ -409,7 +409,7 @@ TEST_F(EdiAdapterTest, WhatAnEarlierReleaseSentIsRecognised) {
   // Without a counter, the control number is a hash, as it was in earlier releases.
   const auto before = adapter_->apply(effect);
   LabNumbers numbers;
-  dynamic_cast<integration::Numbered&>(*adapter_).take_numbers(numbers);
+  dynamic_cast<integration::ExtendedAdapter&>(*adapter_).take_numbers(numbers);
   const auto after = adapter_->apply(effect);
   EXPECT_EQ(*after.receipt.find("interchange"), *before.receipt.find("interchange"));
   EXPECT_EQ(*after.receipt.find("group"), *before.receipt.find("group"));

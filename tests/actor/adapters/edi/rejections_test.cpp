@@ -45,8 +45,8 @@ class RejectionsTest : public FolderTest {
   }
 
   Hub hub_;
-  std::unique_ptr<integration::Adapter> adapter_ =
-      make_edi_adapter(context(R"({"arrival":"rename"})")).value();
+  std::unique_ptr<integration::ExtendedAdapter> adapter_ =
+      integration::extended(make_edi_adapter(context(R"({"arrival":"rename"})")).value());
 };
 
 TEST_F(RejectionsTest, ARejectionNamesOurDocumentAndIsFoundByAResync) {
@@ -90,7 +90,7 @@ TEST_F(RejectionsTest, AStrangersOrderIsHeldAndNotAcknowledgedUntilItsSenderIsLi
   const auto expect_senders = [this](const std::string& ids) {
     const std::string settings =
         R"({"arrival":"rename","envelope":{"own_id":"WAREHOUSE","partner_id":)" + ids + "}}";
-    adapter_ = make_edi_adapter(context(settings)).value();
+    adapter_ = integration::extended(make_edi_adapter(context(settings)).value());
   };
   expect_senders(R"("ACME")");
   write("in/a.edi", x12("850", "BEG*00*SA*PO-1**20261128~PO1*1*2*EA~"));

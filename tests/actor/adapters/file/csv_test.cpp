@@ -208,5 +208,17 @@ RC_GTEST_PROP(Csv, WhatIsWrittenIsRead, ()) {
   RC_ASSERT(messages_of(text, form) == std::vector{"1: " + json::to_text(document)});
 }
 
+TEST(CsvCellsTest, APointerFallsBackToTheDocumentAndAWithdrawalHasOneRow) {
+  const auto cells = [](const char* document, const std::vector<std::string>& columns) {
+    return csv_cells(json::parse(document).value(), "/lines", columns).value();
+  };
+  EXPECT_EQ(cells(R"({"order":"A","more":{},"lines":[{"item":"X"},{"item":"Y","order":"B"}]})",
+                  {"/order", "order", "/item", "/more"}),
+            (CsvCells{{"A", "", "X", ""}, {"B", "B", "Y", ""}}));
+  const char* withdrawal = R"({"order":"A","action":"withdraw","lines":[]})";
+  EXPECT_EQ(cells(withdrawal, {"/order", "/action", "item"}), (CsvCells{{"A", "withdraw", ""}}));
+  EXPECT_TRUE(cells(withdrawal, {"/order", "item"}).empty());
+}
+
 }  // namespace
 }  // namespace mainstay::adapters

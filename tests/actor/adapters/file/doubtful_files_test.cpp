@@ -70,7 +70,7 @@ TEST_F(DoubtfulFilesTest, AnEmptyFileIsOnlyADeadLetter) {
   adapter_.reset();
   const auto adapter = make_file_adapter(context(
       R"({"arrival":"rename","in":[{"type":"a","pattern":"*","format":"json","split":"row"}]})"));
-  board_.connect(dynamic_cast<integration::ReportsNotices&>(**adapter));
+  board_.connect(dynamic_cast<integration::ExtendedAdapter&>(**adapter));
   write("in/a.json", "");
   inbox_.drain(**adapter);
   EXPECT_THAT(inbox_.order, ElementsAre("a.json"));
@@ -130,6 +130,7 @@ TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsHeld) {
     Hub hub;
     hub.definition.kind = "file";
     hub.definition.settings = json::Value::object({{"done_directory", json::Value::string(done)}});
+    hub.definition.capabilities = describe_file_adapter(hub.definition.settings);
     hub.definition.effects.lanes = 1;
     hub.order("A");
     hub.order("B");

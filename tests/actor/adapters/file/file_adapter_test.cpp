@@ -59,7 +59,8 @@ TEST_F(FileAdapterTest, EachTypeCanStateHowSoonItsFilesAreCollected) {
   write_aged("out/today", "", 25);
   write_aged("out/yesterday", "", 27);
   write_aged("picks/late", "", 3);
-  const integration::LeftFiles left = exchange_files_of(*nightly)->uncollected().value();
+  const integration::LeftFiles left =
+      dynamic_cast<FileAdapter&>(*nightly).exchange_files()->uncollected().value();
   EXPECT_THAT(left.names, ElementsAre("out/yesterday", "picks/late", "out/today"));
   EXPECT_EQ(left.overdue, 2u);
   EXPECT_THAT(make_file_adapter(context(R"({"collect_within": "0s"})")).error().message,

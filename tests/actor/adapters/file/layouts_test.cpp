@@ -120,7 +120,7 @@ TEST_F(LayoutsTest, AnErrorInAnUnlistedColumnIsRejectedIfTheMappingUsesIt) {
   const auto verdict = [&](const std::string& rules) {
     const auto text = json_of(
         R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/sku",)" + rules + "}]}");
-    dynamic_cast<integration::ReadsMappings&>(*adapter).take_mappings(
+    dynamic_cast<integration::ExtendedAdapter&>(*adapter).take_mappings(
         {{"t", integration::Mapping::parse(text).value()}});
     EXPECT_TRUE(adapter->decode(messages.at(1))) << "typed text is no error";
     const auto decoded = adapter->decode(messages.at(0));

@@ -24,7 +24,7 @@ class XlsxTest : public FolderTest {
                                          settings + "}]}"))
                    .value();
     if (!rules_.empty())
-      dynamic_cast<integration::ReadsMappings&>(*adapter_).take_mappings(
+      dynamic_cast<integration::ExtendedAdapter&>(*adapter_).take_mappings(
           {{"order", integration::Mapping::parse(
                          json_of(R"({"mapping":"m","version":1,"records":[{"collection":"c",)" +
                                  rules_ + "}]}"))

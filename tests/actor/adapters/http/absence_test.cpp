@@ -16,7 +16,7 @@ class AbsenceTest : public HttpAdapterTest {
   }
   std::unique_ptr<integration::Adapter> worker(const std::string& lookup, bool has_history) {
     auto adapter = make(erp_, R"("out":[{"type":"a","path":"/a",)" + lookup + "}]");
-    dynamic_cast<integration::TestsLookups&>(*adapter).take_applied(
+    dynamic_cast<integration::ExtendedAdapter&>(*adapter).take_applied(
         [has_history](const integration::Effect&) -> Result<std::optional<integration::Effect>> {
           return has_history ? std::optional{operation("old")} : std::nullopt;
         });
@@ -74,7 +74,7 @@ TEST_F(AbsenceTest, AShrunkOperationIsEvidenceIfTheLookupNeedsOnlyItsKey) {
   const integration::Effect lost{"new", "a", "new", json::parse(R"({"id":"new"})").value()};
   for (const std::string field : {"key", "subject", "/id"}) {
     const auto adapter = worker(R"("lookup":"/a/{)" + field + R"(}")", false);
-    dynamic_cast<integration::TestsLookups&>(*adapter).take_applied(
+    dynamic_cast<integration::ExtendedAdapter&>(*adapter).take_applied(
         [](const integration::Effect&) -> Result<std::optional<integration::Effect>> {
           return std::optional{integration::Effect{"old", "a", "", {}}};
         });
@@ -152,12 +152,14 @@ TEST_F(HttpAdapterTest, WhereJobsAreRemovedOnlyADeclinedCallIsRepeated) {
     }};
     Hub hub;
     hub.definition.kind = "http";
+    hub.definition.capabilities = describe_http_adapter(hub.definition.settings);
     hub.definition.effects.lanes = 1;
     for (const char* order : {"A", "B"}) {
       hub.order(order);
       hub.export_all();
-      const auto adapter = make(wms, R"("out":[{"path":"/a","lookup":"/a/{key}","type":")" +
-                                         hub.effect("ship/A/1", "/type") + "\"}]");
+      const auto adapter =
+          integration::extended(make(wms, R"("out":[{"path":"/a","lookup":"/a/{key}","type":")" +
+                                              hub.effect("ship/A/1", "/type") + "\"}]"));
       integration::Lane lane{hub.definition, hub.epoch, 0, *adapter, hub.cluster, hub.random};
       for (int i = 0; i < 20; ++i, hub.cluster.advance(Millis{1'000})) ASSERT_TRUE(lane.step());
     }
@@ -170,7 +172,7 @@ TEST_F(AbsenceTest, AnEmptyListIsNoProofIfAnEarlierOperationHasVanished) {
   has_empty_lists_ = true;
   const auto adapter = worker(search_, true);
   EXPECT_FALSE(adapter->lookup(operation("next")).value());
-  dynamic_cast<integration::TestsLookups&>(*adapter).take_applied(
+  dynamic_cast<integration::ExtendedAdapter&>(*adapter).take_applied(
       [](const integration::Effect&) -> Result<std::optional<integration::Effect>> {
         return std::optional{operation("gone")};
       });

@@ -1,6 +1,6 @@
 #include "actors/adapters/http/details.hpp"
 
-#include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 
 namespace mainstay::adapters {

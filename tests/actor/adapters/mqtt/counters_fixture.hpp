@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/adapters/mqtt/counters.hpp"
-#include "runtime/integration/position_extension.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/notice_board.hpp"
 
 namespace mainstay::adapters::mqtt {

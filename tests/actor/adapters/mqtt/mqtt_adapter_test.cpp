@@ -10,7 +10,7 @@
 
 #include "actors/adapters/mqtt/arrivals.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
-#include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/mqtt/fake_broker.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -148,7 +148,7 @@ TEST(MqttAdapter, AReportAndItsAcknowledgementNameTheTopic) {
 TEST(MqttAdapter, AResetOfThePositionKeepsTheTotals) {
   const FakeBroker broker;
   const auto adapter = adapter_at(broker, sparkplug);
-  const auto& keeper = dynamic_cast<const integration::KeepsTotals&>(*adapter);
+  const auto& keeper = dynamic_cast<const integration::ExtendedAdapter&>(*adapter);
   const std::string saved = R"({"life":"old","n":7,"nodes":{"p/e":[0,500,false]}})";
   EXPECT_EQ(keeper.with_totals_of(saved, ""), saved);
   EXPECT_EQ(keeper.with_totals_of("of another kind of adapter", ""), "");

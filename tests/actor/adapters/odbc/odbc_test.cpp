@@ -122,7 +122,7 @@ TEST(OdbcColumn, SmalldatetimeTakesWholeMinutes) {
   Connection unused{ConnectionOptions{}};
   Column column = column_of("c", "timestamp(0)");
   column.declared = "smalldatetime";
-  const auto zone = integration::find_zone("+08:00").value();
+  const auto zone = find_zone("+08:00").value();
   const auto fits = [&](const char* time) {
     return exact_cell(unused, "c", column, "/t", json::Value::string(time), zone.get()).has_value();
   };

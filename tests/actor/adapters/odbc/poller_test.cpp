@@ -2,8 +2,7 @@
 #include <string>
 #include <utility>
 
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/odbc/database_fixture.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -274,7 +273,7 @@ TEST_F(OdbcPoll, AMissingTableIsReportedAndBlocksNoOther) {
   start(
       "poll = [{type = 'i', table = 'items', key = 'id', version_column = 'v'},"
       "{type = 'o', table = 'orders', key = 'id', version_column = 'v'}]");
-  const auto& source = dynamic_cast<integration::SkipsUnreadable&>(*adapter_);
+  const auto& source = dynamic_cast<integration::ExtendedAdapter&>(*adapter_);
   EXPECT_EQ(news(), "o/1");
   EXPECT_THAT(source.unreadable(), HasSubstr("cannot read table items"));
   database_.run("create table items as select * from orders");
@@ -295,7 +294,7 @@ TEST_F(OdbcPoll, ARowWithATruncatedDeadLetterStaysPending) {
   create("id int, v text", "(1, 'N'), (2, 'N')");
   poll(by_status);
   const std::string version = fetch().value().messages.at(0).version;
-  dynamic_cast<integration::KeepsTruncated&>(*adapter_).keep_truncated({{"o/1@" + version}, {}});
+  dynamic_cast<integration::ExtendedAdapter&>(*adapter_).keep_truncated({{"o/1@" + version}, {}});
   ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
   EXPECT_EQ(statuses(), "N;D;");
 }

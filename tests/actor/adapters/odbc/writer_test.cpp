@@ -5,9 +5,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include "runtime/integration/hub/letters/holds.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
-#include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/odbc/database_fixture.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -94,7 +92,8 @@ TEST_F(OdbcWrite, WritesOnceWhereverTheLinkBreaks) {
       ASSERT_EQ(adapter_->lookup(effect("a")).value().has_value(), happened);
       auto other = effect("a");
       other.document.set("n", json::Value::string("no number"));
-      ASSERT_EQ(dynamic_cast<integration::FindsKeys&>(*adapter_).has_key(other).value(), happened);
+      ASSERT_EQ(dynamic_cast<integration::ExtendedAdapter&>(*adapter_).has_key(other).value(),
+                happened);
       ASSERT_THAT(apply("a"), done());
       ASSERT_EQ(database_.run(written), "a|5;");
     }
@@ -188,7 +187,7 @@ TEST_F(OdbcWrite, HoldsAUtcTimeUntilTheZoneOfItsColumnIsDeclared) {
   const std::string left = R"({"n":"2026-02-28T23:05:00.678Z"})";
   EXPECT_EQ(missing_setting_of(adapter_->apply(effect("a", left))), "settings.zone");
   EXPECT_FALSE(adapter_->lookup(effect("a", left)).value());
-  EXPECT_TRUE(has_key_locks(*adapter_));
+  EXPECT_TRUE(dynamic_cast<integration::ExtendedAdapter&>(*adapter_).locks_keys());
   start(
       "zone = 'Asia/Shanghai'\n[[write]]\ntype = 'move'\ntable = 'cells'\ncolumns = {n = '/n'}\n"
       "key_column = 'op'");
@@ -333,7 +332,7 @@ TEST_F(OdbcWrite, ReplacingNeedsMarkersAndLinesThatNameTheirHeader) {
 TEST_P(OdbcWriteEach, FindsMissingTablesAndColumnsBeforeAnyOperation) {
   define(replacing, by_marker);
   const auto problem = [this] {
-    return dynamic_cast<integration::ChecksSetup&>(*adapter_)
+    return dynamic_cast<integration::ExtendedAdapter&>(*adapter_)
         .check_destinations()
         .value()
         .at(0)

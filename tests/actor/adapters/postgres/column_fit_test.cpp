@@ -7,8 +7,7 @@ namespace {
 
 // Returns the text that is sent to a column of this type, or the reason why the value is rejected.
 std::string sent(std::string_view type, std::string_view value, const char* zone = "") {
-  const auto text =
-      sql::exact_text(type, value, integration::find_zone(zone).value_or(nullptr).get());
+  const auto text = sql::exact_text(type, value, find_zone(zone).value_or(nullptr).get());
   return text ? *text : text.error().message;
 }
 
@@ -57,7 +56,7 @@ TEST(ColumnFit, AColumnWithoutAZoneGetsTheLocalTimeOfTheDeclaredZone) {
 
 TEST(ColumnFit, AnUntypedTimeIsRightWithAndWithoutItsOffset) {
   const auto untyped = [](const char* zone) {
-    return sql::untyped_text("2026-02-28T23:05:00Z", integration::find_zone(zone).value().get());
+    return sql::untyped_text("2026-02-28T23:05:00Z", find_zone(zone).value().get());
   };
   EXPECT_EQ(untyped("Asia/Shanghai").value(), "2026-03-01T07:05:00+08:00");
   EXPECT_EQ(untyped("America/St_Johns").value(), "2026-02-28T19:35:00-03:30");

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/adapters/postgres/postgres_adapter.hpp"
-#include "runtime/integration/hub/letters/holds.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/actor/adapters/postgres/fake_postgres.hpp"
 
 namespace mainstay::adapters::postgres {

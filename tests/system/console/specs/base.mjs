@@ -103,7 +103,8 @@ test('base: a column of a download never mixes numbers with numbers as text', as
 });
 
 test('base: each gap of an answer is worded in both languages', () => {
-  const sources = readdirSync('runtime/integration/answers').map((file) => readFileSync(`runtime/integration/answers/${file}`, 'utf8')).join('');
+  const sources = readdirSync('runtime/integration/answers')
+    .map((file) => readFileSync(`runtime/integration/answers/${file}`, 'utf8')).join('');
   // A remainder without a text makes no gap.
   const codes = [...sources.matchAll(/(?:add_gap\(\s*|Gap \w+\s*)\{\s*"(\w+)"(?!, nullptr)/g)].map(([, code]) => code);
   const texts = readFileSync('clients/console/src/pages/plant/texts.ts', 'utf8');

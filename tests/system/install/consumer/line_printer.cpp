@@ -1,17 +1,23 @@
 // An example of an adapter that is built outside Mainstay's source tree. It reads the lines of one
 // file as inbound messages, and appends each outbound operation (Effect) as a line to another file.
-// docs/writing-an-adapter.md explains it.
+// It also has a lookup, a backfill, a reconciliation and a stated capability.
+// docs/writing-an-adapter.md explains these.
+#include <filesystem>
 #include <fstream>
 #include <string>
 
-#include "runtime/integration/adapter.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 
 namespace {
 
 using namespace mainstay;
 using namespace mainstay::integration;
 
-class LinePrinter final : public Adapter {
+json::Value document_of_line(const std::string& line) {
+  return json::Value::object({{"text", json::Value::string(line)}});
+}
+
+class LinePrinter final : public ExtendedAdapter {
  public:
   LinePrinter(std::string in, std::string out) : in_{std::move(in)}, out_{std::move(out)} {}
 
@@ -38,10 +44,26 @@ class LinePrinter final : public Adapter {
     return page;
   }
 
+  // The file keeps all its lines, so a backfill reads it again from the start.
+  Result<Page> backfill(const Range& range, const std::string& position,
+                        std::size_t messages_max) override {
+    if (!range.from.empty() || !range.to.empty())
+      return fail(Errc::invalid_argument, "a backfill reads the whole file, and takes no bounds");
+    return fetch(position, messages_max);
+  }
+
+  // Lists the lines for a reconciliation. The cursor is a position.
+  Result<ObservedPage> observe(const std::string&, const std::string& after) override {
+    TRY_ASSIGN(const Page page, fetch(after, 100));
+    ObservedPage observed;
+    for (const RawMessage& message : page.messages)
+      observed.items.push_back({message.id, document_of_line(message.body)});
+    if (page.more) observed.next = page.position;
+    return observed;
+  }
+
   Result<std::vector<json::Value>> decode(const RawMessage& message) override {
-    json::Value document = json::Value::object();
-    document.set("text", json::Value::string(message.body));
-    return std::vector<json::Value>{std::move(document)};
+    return std::vector{document_of_line(message.body)};
   }
 
   EffectResult apply(const Effect& effect) override {
@@ -61,6 +83,13 @@ class LinePrinter final : public Adapter {
     return std::optional<json::Value>{};
   }
 
+  Result<std::vector<SetupCheck>> check_destinations() override {
+    const std::filesystem::path directory = std::filesystem::absolute(out_).parent_path();
+    SetupCheck check{"output file"};
+    if (!std::filesystem::is_directory(directory)) check.problem = "its directory does not exist";
+    return std::vector{check};
+  }
+
  private:
   const std::string in_;
   const std::string out_;
@@ -74,8 +103,15 @@ Result<std::unique_ptr<Adapter>> make(const AdapterContext& context) {
   return std::make_unique<LinePrinter>(in->text(), out->text());
 }
 
+// Reading changes nothing, so `mainstay adapter check` may try the mapping on the first lines.
+Capabilities describe(const json::Value&) {
+  Capabilities stated;
+  stated.messages["line"].can_be_sampled = true;
+  return stated;
+}
+
 }  // namespace
 
 MAINSTAY_ADAPTERS(kinds) {
-  kinds.add("line-printer", make);
+  kinds.add("line-printer", make, describe);
 }

@@ -16,3 +16,6 @@ mainstay_use_pch(mainstayd-mutants-layers runtime)
 add_executable(mainstayd-mutants EXCLUDE_FROM_ALL mutant_choice.cpp $<TARGET_OBJECTS:mainstayd> $<TARGET_OBJECTS:mainstayd-mutants-layers>)
 target_link_libraries(mainstayd-mutants PRIVATE mainstayd-mutants-layers mainstay_daemon_program)
 mainstay_link_first(mainstayd-mutants ${MAINSTAY_REQUEST_LAYERS})
+# The program is not in bin/, so it finds the shipped adapters only beside itself.
+file(CREATE_LINK ${CMAKE_BINARY_DIR}/${MAINSTAY_SHIPPED_ADAPTERS_DIR} ${CMAKE_CURRENT_BINARY_DIR}/adapter-libraries SYMBOLIC)
+add_dependencies(mainstayd-mutants mainstay_tryton)

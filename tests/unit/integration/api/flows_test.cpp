@@ -50,10 +50,10 @@ TEST_F(FlowsTest, ClientsNeitherWriteNorDeclareThem) {
 
 TEST_F(FlowsTest, TokensForOtherCollectionsSeeNoFlows) {
   const Principal limited{"t", Role::reader, std::vector<std::string>{"orders"}};
-  EXPECT_FALSE(need_flows(limited, {integration::hub::adapters}));
+  EXPECT_FALSE(need_collections(limited, {integration::hub::adapters}));
   const Principal granted{"t", Role::reader, std::vector<std::string>{"hub-*"}};
-  EXPECT_TRUE(need_flows(granted, {integration::hub::adapters, integration::hub::letters}));
-  EXPECT_TRUE(need_flows(anybody(), {integration::hub::adapters}));
+  EXPECT_TRUE(need_collections(granted, {integration::hub::adapters, integration::hub::letters}));
+  EXPECT_TRUE(need_collections(anybody(), {integration::hub::adapters}));
 }
 
 TEST_F(FlowsTest, ARefusedBarrierChangesNothing) {

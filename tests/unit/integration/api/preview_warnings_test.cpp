@@ -19,13 +19,11 @@ ApiOptions with_strict_export() {
         "revisions":true,"document":{"unit":{"$lookup":"/unit","table":"units"}}}]})"};
   };
   const char* file = R"({"kind":"json","export":[{"collection":"orders","mapping":"out.json"}]})";
-  auto erp = integration::parse_definition("erp", json::parse(file).value(), read).value();
+  auto erp = integration::parse_definition("erp", json::parse(file).value(), read, {}).value();
   auto all = std::make_shared<integration::Definitions>(*hub_definitions());
   erp.hash = all->usable.back()->hash;
   all->usable.back() = std::make_shared<const integration::AdapterDefinition>(std::move(erp));
-  ApiOptions options = without_auth();
-  options.adapters = [all] { return all; };
-  return options;
+  return with_hub({.adapters = [all] { return all; }}, without_auth());
 }
 
 class PreviewWarningTest : public FlowFixture {

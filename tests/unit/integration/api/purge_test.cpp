@@ -1,5 +1,4 @@
-#include "runtime/api/purge.hpp"
-
+// Tests the route that purges records.
 #include <gmock/gmock.h>
 
 #include "runtime/net/tls/digest.hpp"

@@ -16,13 +16,11 @@ ApiOptions exporting_released_orders() {
   };
   const char* file = R"({"kind":"json","export":[
       {"collection":"released","mapping":"out.json","except":{"/site":"south"}}]})";
-  auto erp = integration::parse_definition("erp", json::parse(file).value(), read).value();
+  auto erp = integration::parse_definition("erp", json::parse(file).value(), read, {}).value();
   auto all = std::make_shared<integration::Definitions>(*hub_definitions());
   erp.hash = all->usable.back()->hash;
   all->usable.back() = std::make_shared<const integration::AdapterDefinition>(std::move(erp));
-  ApiOptions options = without_auth();
-  options.adapters = [all] { return all; };
-  return options;
+  return with_hub({.adapters = [all] { return all; }}, without_auth());
 }
 
 class TraceActorsTest : public FlowFixture {
@@ -198,7 +196,7 @@ TEST_F(TraceActorsTest, EachRuleOfAnExportIsToldApart) {
     };
     const auto file =
         json::parse(R"({"kind":"json","export":[{"collection":"orders",)" + settings + "}]}");
-    const auto definition = integration::parse_definition("erp", file.value(), read).value();
+    const auto definition = integration::parse_definition("erp", file.value(), read, {}).value();
     order(R"("status":")" + status +
           R"(","lines":[{"line":"1","item":"A","quantity":"1","unit":"EA"}])");
     const auto stored = backend.state->find_record("orders", "SO-1").value();

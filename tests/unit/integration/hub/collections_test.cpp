@@ -7,6 +7,7 @@
 
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/declaration.hpp"
+#include "runtime/record/internal_collections.hpp"
 
 namespace mainstay::integration {
 namespace {
@@ -23,7 +24,7 @@ TEST(HubCollections, CanBeDeclared) {
   for (const DeclaredCollection& one : hub_collections()) {
     const auto declaration = record::parse_declaration(one.declaration);
     ASSERT_TRUE(declaration) << one.name << ": " << declaration.error().message;
-    EXPECT_EQ(one.name.substr(0, hub_prefix.size()), hub_prefix);
+    EXPECT_EQ(one.name.substr(0, record::hub_prefix.size()), record::hub_prefix);
     EXPECT_TRUE(names.insert(one.name).second) << one.name;
     if (one.name == hub::inbox) {
       EXPECT_THAT(index_names(*declaration), testing::ElementsAre("subject", "trace"));

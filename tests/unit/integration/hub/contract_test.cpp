@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/definition.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 
 namespace mainstay::integration {
 namespace {
@@ -20,8 +21,9 @@ struct ContractTest : testing::Test {
     const std::string text =
         fmt::format(R"({{"kind":"{}","settings":{},"source":{{"types":{{"ship":{}}}}}}})", kind,
                     settings, entry);
-    return parse_definition("wms", json::parse(text).value(),
-                            [&](const std::string&) -> Result<std::string> { return mapping; });
+    return parse_definition(
+        "wms", json::parse(text).value(),
+        [&](const std::string&) -> Result<std::string> { return mapping; }, built_in_kinds());
   }
   // Returns the error for a type with this contract, or "".
   std::string problem(const std::string& contract) const {

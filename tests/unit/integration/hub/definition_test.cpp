@@ -12,11 +12,11 @@ constexpr const char* mapping_text =
     R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/id","value":{"id":"/id"}}]})";
 
 Result<AdapterDefinition> parse(const std::string& text, const std::string& name = "erp") {
-  return parse_definition(name, json::parse(text).value(),
-                          [](const std::string& file) -> Result<std::string> {
-                            if (file == "m.json") return std::string{mapping_text};
-                            return fail(Errc::not_found, "there is no file '" + file + "'");
-                          });
+  const auto read = [](const std::string& file) -> Result<std::string> {
+    if (file == "m.json") return std::string{mapping_text};
+    return fail(Errc::not_found, "there is no file '" + file + "'");
+  };
+  return parse_definition(name, json::parse(text).value(), read, {});
 }
 std::string refusal(const std::string& text, const std::string& name = "erp") {
   const auto parsed = parse(text, name);

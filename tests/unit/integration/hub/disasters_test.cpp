@@ -2,10 +2,11 @@
 // a region take-over or a restore.
 #include <gmock/gmock.h>
 
-#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
@@ -20,8 +21,7 @@ struct TakeOverTest : PairTest {
   // North sends order A, the trading partner collects the file, and north is lost. Returns the
   // operations that south then sends for A and for a new order B.
   std::vector<std::string> interchanges_after_loss(const char* settings) {
-    definition.kind = "edi";
-    definition.settings = json::parse(settings).value();
+    use_kind(definition, "edi", settings);
     pair();
     order(south, "A", "new");
     exchange();
@@ -131,8 +131,7 @@ TEST_F(TakeOverTest, ALaterRestoreDoesNotCountOnThePeerForItsLostMessages) {
 }
 
 TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
-  definition.kind = "mqtt";
-  definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
+  use_kind(definition, "mqtt", R"({"counters":[{"type":"order"}]})");
   const auto count = [this](LabHub& region, const std::string& machine, const std::string& session,
                             const std::string& job) {
     InboxRow row;
@@ -165,8 +164,7 @@ TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
 }
 
 TEST_F(TakeOverTest, AMachineThatIsSilentUntilThePeerHasReturnedIsComparedAtItsNextCount) {
-  definition.kind = "mqtt";
-  definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
+  use_kind(definition, "mqtt", R"({"counters":[{"type":"order"}]})");
   map_states(definition, "order", R"({"mapping":"in","version":1,"trace":"/state",
       "records":[{"collection":"orders","key":"/id","value":{"good":"/seq"}}]})");
   const auto count = [this](const std::string& machine, const char* session, const char* job) {
@@ -223,8 +221,7 @@ struct DoneRowsTest : RereadTest {
   // The hub reads row A of a database table. The cluster is then restored, and the table contains
   // only `row`. Returns the hub's notices.
   std::vector<Notice> notices_with(const char* row) {
-    definition.kind = "odbc";
-    definition.settings = json::parse(R"({"poll":[{"type":"order","done":"Y"}]})").value();
+    use_kind(definition, "odbc", R"({"poll":[{"type":"order","done":"Y"}]})");
     run();
     give(order_message("A", "1"));
     run();
@@ -267,7 +264,7 @@ TEST_F(LostPeriodTest, ARecoveryOutlastsAnOutageWhateverItsErrorIs) {
 }
 
 // An adapter whose polls reach an unreadable table only after some pages of other tables.
-struct PartlyReadableAdapter final : Adapter, SkipsUnreadable {
+struct PartlyReadableAdapter final : ExtendedAdapter {
   AdapterTraits traits() const override { return {.has_source = true}; }
   Result<Page> fetch(const std::string& position, std::size_t) override {
     return Page{{}, position, ++fetches < 4};
@@ -299,8 +296,7 @@ TEST_F(LostPeriodTest, ARecoveryWaitsForOneUnreadableTable) {
 }
 
 TEST_F(LostPeriodTest, AnOutboxWhoseRowsAreDeletedKeepsItOpenToo) {
-  definition.kind = "postgres";
-  definition.settings = json::parse(R"({"consumed":"delete"})").value();
+  use_kind(definition, "postgres", R"({"consumed":"delete"})");
   expect_named_period();
 }
 

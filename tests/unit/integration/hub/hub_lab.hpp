@@ -192,7 +192,7 @@ class LabCounterpart {
   bool answers_questions = true;
   // The number of probe() calls.
   int questions = 0;
-  // If set, this replaces Adapter::wait_for_news().
+  // If set, this replaces ExtendedAdapter::wait_for_news().
   std::function<Result<bool>(Millis longest)> news;
 
   std::size_t times(const std::string& key) const {
@@ -200,7 +200,7 @@ class LabCounterpart {
   }
 };
 
-class LabAdapter final : public Adapter {
+class LabAdapter final : public ExtendedAdapter {
  public:
   LabAdapter(LabCounterpart& counterpart, Executioner& executioner)
       : counterpart_{counterpart}, executioner_{executioner} {}
@@ -219,7 +219,7 @@ class LabAdapter final : public Adapter {
     return page(position, messages_max);
   }
   Result<bool> wait_for_news(Millis longest) override {
-    return counterpart_.news ? counterpart_.news(longest) : Adapter::wait_for_news(longest);
+    return counterpart_.news ? counterpart_.news(longest) : ExtendedAdapter::wait_for_news(longest);
   }
   Result<std::vector<json::Value>> decode(const RawMessage& message) override {
     TRY_ASSIGN(json::Value value, json::parse(message.body));
@@ -248,7 +248,7 @@ class LabAdapter final : public Adapter {
   }
   Result<void> probe() override {
     executioner_.point();
-    if (!counterpart_.answers_questions) return Adapter::probe();
+    if (!counterpart_.answers_questions) return ExtendedAdapter::probe();
     ++counterpart_.questions;
     if (counterpart_.down) return fail(Errc::unavailable, "connection refused");
     return {};

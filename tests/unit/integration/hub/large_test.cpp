@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
-#include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
@@ -49,7 +49,7 @@ TEST_F(SourceTest, WhatAnAdapterMayConsumeIsStoredWholeAndALetterNamesWhereTheRe
 
 // An adapter that returns all its messages in one page. On acknowledge(), it records in `kept` the
 // truncated messages that the source must keep.
-class KeepingAdapter final : public Adapter, public KeepsTruncated {
+class KeepingAdapter final : public ExtendedAdapter {
  public:
   std::vector<RawMessage> messages;
   std::set<std::string> kept;

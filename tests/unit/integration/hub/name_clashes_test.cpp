@@ -20,7 +20,7 @@ class NameClashTest : public ::testing::Test {
                R"(","key":"/id","value":{"id":"/id"}}]})";
       };
       given_->usable.push_back(std::make_shared<AdapterDefinition>(
-          parse_definition(name.substr(0, name.find('_')), file, read).value()));
+          parse_definition(name.substr(0, name.find('_')), file, read, {}).value()));
     }
   }
   DefinitionsPtr after(const std::string& name, const std::string& declaration) {

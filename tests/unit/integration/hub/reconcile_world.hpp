@@ -85,7 +85,7 @@ class PlainMapping final : public Mapping {
 };
 
 // The fake external system. It holds documents under its own IDs, and returns three per page.
-class Counterpart final : public Adapter {
+class Counterpart final : public ExtendedAdapter {
  public:
   AdapterTraits traits() const override { return {true, true, idempotent}; }
   Result<std::vector<json::Value>> decode(const RawMessage& message) override {

@@ -216,7 +216,7 @@ TEST_F(VerificationTest, AStateThatTheCounterpartKnowsOtherwiseGetsTheNextNumber
 }
 
 TEST_F(VerificationTest, WhereNobodyCanAskPeopleDecide) {
-  struct Mute final : Adapter {
+  struct Mute final : ExtendedAdapter {
     explicit Mute(Errc why) : why{why} {}
     AdapterTraits traits() const override { return {.has_effects = true}; }
     Result<std::vector<json::Value>> decode(const RawMessage&) override { return fail(why, ""); }
@@ -229,7 +229,7 @@ TEST_F(VerificationTest, WhereNobodyCanAskPeopleDecide) {
   restore();
   order("A");
   export_all();
-  const auto work = [this](Adapter& adapter) {
+  const auto work = [this](ExtendedAdapter& adapter) {
     Lane lane{definition, epoch, 0, adapter, cluster, random};
     for (int i = 0; i < 20; ++i) {
       EXPECT_TRUE(lane.step());

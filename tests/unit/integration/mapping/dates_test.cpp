@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/base/time_zone.hpp"
+
 namespace mainstay::integration {
 namespace {
 

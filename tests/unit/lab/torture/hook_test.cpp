@@ -40,13 +40,13 @@ class HookTest : public ::testing::Test {
     fs::remove_all(home_);
   }
 
-  Process start(const std::vector<std::string>& words) const {
-    auto process = Process::start({words,
-                                   {{"LD_PRELOAD", HOOK},
-                                    {control_variable, (home_ / "control").string()},
-                                    {data_variable, (home_ / "data").string()},
-                                    {record_variable, (home_ / "recording").string()}},
-                                   (home_ / "output").string()});
+  sys::Process start(const std::vector<std::string>& words) const {
+    auto process = sys::Process::start({words,
+                                        {{"LD_PRELOAD", HOOK},
+                                         {control_variable, (home_ / "control").string()},
+                                         {data_variable, (home_ / "data").string()},
+                                         {record_variable, (home_ / "recording").string()}},
+                                        (home_ / "output").string()});
     EXPECT_TRUE(process);
     return *std::move(process);
   }
@@ -71,7 +71,7 @@ class HookTest : public ::testing::Test {
   SyncFailure fail_next_sync_of(const std::string& script, std::uint64_t syncs, Millis within) {
     const std::string file = (home_ / "data" / "file").string();
     std::ofstream{file} << "content";
-    Process process = start({"/bin/sh", "-c", script, file});
+    sys::Process process = start({"/bin/sh", "-c", script, file});
     const auto until = std::chrono::steady_clock::now() + patience;
     while (control_->syncs < syncs && std::chrono::steady_clock::now() < until)
       std::this_thread::yield();

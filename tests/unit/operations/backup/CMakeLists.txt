@@ -9,7 +9,8 @@ mainstay_test(backup_remote_test
   DEPENDS mainstay_backup)
 mainstay_test(backup_log_test
   SOURCES format/catalogue_test.cpp archive/guard_test.cpp survey_test.cpp storage/watched_storage_test.cpp restore/rebuild_plan_test.cpp
-          restore/rebuild_test.cpp archive/retention_test.cpp format/segment_test.cpp ${CMAKE_SOURCE_DIR}/tests/unit/replication/store/store_fixture.cpp
+          restore/rebuild_test.cpp archive/retention_test.cpp format/segment_test.cpp
+          ${CMAKE_SOURCE_DIR}/tests/unit/replication/store/store_fixture.cpp
           restore/log_time_test.cpp restore/rescue_test.cpp archive/tracked_changes_test.cpp archive/uploads_test.cpp
   DEPENDS mainstay_backup mainstay_store)
 

@@ -5,6 +5,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/placement/quarantine.hpp"
+#include "runtime/integration/operations/adapter_letters.hpp"
 #include "tests/unit/api/upgrade_rows.hpp"
 #include "tests/unit/operations/events/event_lines.hpp"
 
@@ -43,7 +44,7 @@ class RowWatchTest : public testing::Test {
   api::ManualClock clock_;
   api::FakeBackend backend_{clock_};
   WallTime now_ = time_of("2026-02-01T00:00:00Z").value();
-  RowWatch watch_;
+  RowWatch watch_{integration::adapter_letters()};
   Events first_;
 };
 

@@ -36,7 +36,7 @@ class Page {
 };
 
 TEST_F(StatusTest, ARefusedTokenIsNoHealthyCluster) {
-  const FakeNode node{api::ApiOptions{}};
+  const FakeNode node{api::with_hub()};
   const config::Settings wrong{{"MAINSTAY_ENDPOINTS", node.address()},
                                {"MAINSTAY_TOKEN", "mst_abcdefgh_" + std::string(43, 'x')}};
   const Ran status = run_tool({"status"}, wrong);

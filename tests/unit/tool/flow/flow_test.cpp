@@ -131,7 +131,7 @@ TEST_F(FlowTest, AdaptersArePausedResumedAndMoved) {
 
 TEST_F(FlowTest, ADryRunFailsIfTheActionWouldFail) {
   EXPECT_EQ(tool({"flow", "pause", "none", "--plan"}).code, 3);
-  const FakeNode secured{api::ApiOptions{}};
+  const FakeNode secured{api::with_hub()};
   for (const char* action : {"pause", "sweep"}) {
     const Ran ran =
         run_tool({"flow", action, "wms", "--plan"}, {{"MAINSTAY_ENDPOINTS", secured.address()}});

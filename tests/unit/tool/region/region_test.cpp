@@ -244,7 +244,7 @@ TEST_F(RegionCommandTest, CompareReadsACollectionWhoseDeclarationArrivesLate) {
 class GuardedAddress {
  public:
   explicit GuardedAddress(FakeNode& node) {
-    api::ApiOptions options;
+    api::ApiOptions options = api::with_hub();
     options.auth_enabled = true;
     api::add_routes(router_, node.backend, node.clock, options);
     http::ServerOptions server_options;

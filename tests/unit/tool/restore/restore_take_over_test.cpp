@@ -2,6 +2,7 @@
 
 #include "runtime/cluster/placement/pause.hpp"
 #include "runtime/integration/hub/verification.hpp"
+#include "runtime/integration/operations/restore_steps.hpp"
 #include "tests/unit/api/hub_rows.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -26,8 +27,8 @@ class TakeOverTest : public ToolTest {
     for (const char* name : {"new.toml", "mapping.json", "No name.toml"}) write_file(name, "");
   }
   void restore() {
-    for (const record::Action& row :
-         backup::rest_everything(*node_.backend.state, defined_on_host(config_)))
+    for (const record::Action& row : backup::rest_everything(
+             *node_.backend.state, defined_on_host(config_), integration::restore_steps()))
       api::put_row(node_.backend, row.collection.c_str(), row.key,
                    json::parse(row.value.view()).value());
   }
@@ -88,7 +89,8 @@ TEST_F(TakeOverTest, ServicesAloneSayNothingAboutVerification) {
 
 TEST_F(TakeOverTest, AClusterWithoutAdaptersHasNothingToRest) {
   const FakeNode other;
-  EXPECT_TRUE(backup::rest_everything(*other.backend.state, {}).empty());
+  EXPECT_TRUE(
+      backup::rest_everything(*other.backend.state, {}, integration::restore_steps()).empty());
   EXPECT_THAT(
       backup::left_running(*other.backend.state, {{"erp"}, {}}, {{"erp", "wms"}, {"backup"}}),
       testing::ElementsAre("wms", "backup"));

@@ -6,6 +6,7 @@
 
 #include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
@@ -173,8 +174,7 @@ TEST_F(DeclaredTypeTest, TheHashShowsEditsAndMissesNoDerivableField) {
 // The type "order" is polled, and the type "pushed" arrives by webhook.
 struct PollAndWebhookTest : DeclaredTypeTest {
   PollAndWebhookTest() {
-    definition.kind = "http";
-    definition.settings = json::parse(R"({"poll":[{"type":"order"}],"webhook":{}})").value();
+    use_kind(definition, "http", R"({"poll":[{"type":"order"}],"webhook":{}})");
     map_like_order(definition, "pushed");
   }
   void poll(const char* sequence, const std::string& value) {

@@ -3,6 +3,7 @@
 
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letter_groups.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
 namespace mainstay::integration {
@@ -11,7 +12,7 @@ namespace {
 // The mapping rejects the states "odd" and "rare" until it is corrected.
 struct LetterIdentityTest : RereadTest {
   LetterIdentityTest() {
-    definition.kind = "file";
+    use_kind(definition, "file");
     map_orders("");
   }
   void map_orders(const std::string& more, const std::string& options = "") {
@@ -88,7 +89,7 @@ TEST_F(LetterIdentityTest, AMergeWithAllLinesIsACorrectionUnlessItsKeyIsTheRowNu
 }
 
 TEST_F(LetterIdentityTest, OnlyTheReplayOfOneLetterConfirmsOverwritingALaterArrival) {
-  definition.kind = "lab";
+  use_kind(definition, "lab");
   send("a", "1", "odd");
   send("b", "1", "good");
   run();
@@ -106,7 +107,7 @@ TEST_F(LetterIdentityTest, OnlyTheReplayOfOneLetterConfirmsOverwritingALaterArri
 }
 
 TEST_F(LetterIdentityTest, ALaterArrivalCountsIfItChangedNothingOrHasExpired) {
-  definition.kind = "lab";
+  use_kind(definition, "lab");
   send("a", "1", "good");
   send("b", "1", "odd");
   send("c", "1", "good");

@@ -109,7 +109,8 @@ TEST_F(IntakeTest, ALongInvoiceWhoseLastLineBreaksABoundPostsNothing) {
 }
 
 TEST_F(IntakeTest, OnlyTheSameMessageMayRepeatAnEntryWithMoreData) {
-  definition.kind = "tryton";
+  definition.capabilities.polls = true;
+  definition.capabilities.other_messages.reading = Reading::scans;
   map_moves(R"(,"day":1)");
   send("A", invoice("A", 1));
   run();

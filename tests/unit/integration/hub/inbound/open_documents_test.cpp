@@ -2,16 +2,17 @@
 
 #include <fmt/format.h>
 
-#include "runtime/integration/hub/inbound/listed_items.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/inbound/source.hpp"
 #include "runtime/integration/hub/remap/remap_run.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {
 namespace {
 
 // A table of orders whose poll returns each row only once, as if no header ever changed.
-class UnstampedTable final : public Adapter, public ReadsListedItems {
+class UnstampedTable final : public ExtendedAdapter {
  public:
   void set(const std::string& id, const char* lines, const char* status = "confirmed",
            const char* more = "") {
@@ -54,8 +55,7 @@ class UnstampedTable final : public Adapter, public ReadsListedItems {
 struct OpenDocumentsTest : HubLabTest {
   OpenDocumentsTest() {
     cluster.declare("orders");
-    definition.kind = "odbc";
-    definition.settings = json::parse(R"({"poll":[{"type":"order","lines":[{}]}]})").value();
+    use_kind(definition, "odbc", R"({"poll":[{"type":"order","lines":[{}]}]})");
     map_note("/id");
   }
   void map_note(const char* column) {

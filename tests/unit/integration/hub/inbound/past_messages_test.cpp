@@ -85,7 +85,7 @@ TEST_F(RereadTest, AConflictingMessageIsNotAppliedByALaterSweep) {
 }
 
 // An adapter that presents each message as an archived file. A query by age finds the first four.
-struct ArchiveAdapter final : Adapter, ExchangesFiles, ExchangeFiles {
+struct ArchiveAdapter final : ExtendedAdapter, ExchangeFiles {
   explicit ArchiveAdapter(RereadTest& test)
       : test{test}, inner{test.counterpart, test.executioner} {}
   AdapterTraits traits() const override { return inner.traits(); }

@@ -9,7 +9,7 @@ namespace mainstay::integration {
 namespace {
 
 // An adapter whose every fetch fails with the given error code.
-class FailingTrial final : public Adapter {
+class FailingTrial final : public ExtendedAdapter {
  public:
   explicit FailingTrial(Errc code) : code_{code} {}
   AdapterTraits traits() const override { return {}; }
@@ -24,7 +24,7 @@ struct PositionTest : SourceTest {
   PositionTest() {
     for (int i = 0; i < 3; ++i) give(order_message("A-" + std::to_string(i), "1"));
   }
-  Step set(const std::string& position, Adapter& trial) {
+  Step set(const std::string& position, ExtendedAdapter& trial) {
     CommandRow command;
     command.adapter = "erp", command.id = "p", command.command = position_command;
     command.arguments = json::Value::object({{"position", json::Value::string(position)}});

@@ -1,4 +1,5 @@
 #include "runtime/integration/hub/letters/letter_changes.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
 namespace mainstay::integration {
@@ -28,7 +29,7 @@ TEST_F(RereadTest, AResetPositionIsRememberedThroughRestarts) {
 }
 
 TEST_F(RereadTest, APollingAdapterWithGapsRecoversFromItsPosition) {
-  definition.kind = "http";
+  use_kind(definition, "http");
   live();
   expire_in_old_release();
   restore();
@@ -74,7 +75,7 @@ TEST_F(RereadTest, ARepairKeepsAnEditThatWasMadeWhileItWaited) {
 }
 
 TEST_F(RereadTest, APollFromTheRestoredPositionKeepsALaterCorrection) {
-  definition.kind = "http";
+  use_kind(definition, "http");
   definition.source->messages_max = 1;
   live();
   restore();

@@ -4,6 +4,7 @@
 
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
 namespace mainstay::integration {
@@ -11,11 +12,10 @@ namespace {
 
 // The fixture is also an adapter that simulates a database table. A fetch returns only the rows
 // that were passed to announce(). A backfill returns all rows, one per page.
-struct ReviewTest : RereadTest, Adapter {
+struct ReviewTest : RereadTest, ExtendedAdapter {
   ReviewTest() { poll(""); }
   void poll(const std::string& more) {
-    definition.kind = "odbc";
-    definition.settings = json::parse(R"({"poll":[{"type":"order")" + more + "}]}").value();
+    use_kind(definition, "odbc", R"({"poll":[{"type":"order")" + more + "}]}");
   }
   AdapterTraits traits() const override { return inner.traits(); }
   Result<std::vector<json::Value>> decode(const RawMessage& one) override {
@@ -148,7 +148,7 @@ TEST_F(ReviewTest, AnItemIsHeldIfAnEarlierReleaseMayHaveSkippedIt) {
 }
 
 TEST_F(ReviewTest, OutboxRowsThatWereSkippedWithoutAListStayOut) {
-  definition.kind = "postgres";
+  use_kind(definition, "postgres");
   set("A", "old");
   announce("B", "new");
   work();
@@ -367,7 +367,7 @@ TEST_F(VanishedTest, AnOperatorReopensACancelledOrderThatReturns) {
 }
 
 // A variant of the fixture that presents the table's rows as archived files.
-struct ArchiveReviewTest : ReviewTest, ExchangesFiles, ExchangeFiles {
+struct ArchiveReviewTest : ReviewTest, ExchangeFiles {
   ExchangeFiles* exchange_files() override { return this; }
   Result<LeftFiles> unread() override { return LeftFiles{}; }
   Result<LeftFiles> uncollected() override { return LeftFiles{}; }
@@ -381,7 +381,7 @@ struct ArchiveReviewTest : ReviewTest, ExchangesFiles, ExchangeFiles {
 };
 
 TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndImportsTheOthers) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   set("old", "confirmed", "1");
   work();
   set("lost", "confirmed", "1");

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/integration/hub/trace/trace.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
 namespace mainstay::integration {
@@ -83,7 +84,7 @@ TEST_F(SkippedUpdateTest, ASweepReportsACurrentStateWithALowerSequence) {
 }
 
 TEST_F(SkippedUpdateTest, APollThatBringsOnlyDuplicatesWaitsForItsInterval) {
-  definition.kind = "http";
+  use_kind(definition, "http");
   take("A", "confirmed");
   give(counterpart.messages.back());
   EXPECT_EQ(run(1), Step::idle);

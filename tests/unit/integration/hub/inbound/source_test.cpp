@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/commands.hpp"
-#include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 

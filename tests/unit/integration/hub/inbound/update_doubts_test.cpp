@@ -12,6 +12,7 @@
 #include "runtime/record/author.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "tests/unit/integration/hub/authored_lab.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 
 namespace mainstay::integration {
 namespace {
@@ -22,7 +23,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 struct UpdateDoubtsTest : AuthoredLab {
-  UpdateDoubtsTest() { definition.kind = "edi"; }
+  UpdateDoubtsTest() { use_kind(definition, "edi"); }
 
   // Builds an update of the record "erp/K". The result is valid until the next call.
   RecordUpdate update(const std::string& collection, const std::string& value) {
@@ -86,7 +87,7 @@ TEST_F(UpdateDoubtsTest, AResentEdiDocumentDoesNotUndoAStatus) {
   const Contract contract{Contract::Messages::states, Contract::Newer::arrival, {}};
   put("orders", "erp/K", R"({"order":"K","status":"cancelled"})");
   EXPECT_THAT(doubt_of_status(update("orders", order_with(five)), contract), HasSubstr("undo"));
-  definition.kind = "file";
+  use_kind(definition, "file");
   EXPECT_EQ(doubt_of_status(update("orders", order_with(five)), contract), "");
 }
 

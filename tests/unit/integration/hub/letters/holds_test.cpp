@@ -1,10 +1,10 @@
 // Tests the dead letters that wait for a declaration, and their retry under another definition.
-#include "runtime/integration/hub/letters/holds.hpp"
-
 #include <gmock/gmock.h>
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/letters/letter_counter.hpp"
 #include "runtime/integration/hub/way_down.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
@@ -16,7 +16,7 @@ using testing::IsEmpty;
 using testing::Pair;
 
 // The fixture is also an adapter that needs a setting for messages with the state "unclear".
-struct HeldMessageTest : SourceTest, Adapter, HoldsMessages {
+struct HeldMessageTest : SourceTest, ExtendedAdapter {
   AdapterTraits traits() const override { return inner.traits(); }
   Result<std::vector<json::Value>> decode(const RawMessage& one) override {
     return inner.decode(one);
@@ -113,15 +113,14 @@ TEST_F(HeldOperationTest, AnotherFailureNeedsAnOperator) {
 
 TEST(EventSettings, AreNamedBeforehandAndBeforeARollback) {
   AdapterDefinition definition = lab_definition();
-  definition.kind = "odbc";
-  definition.settings = json::parse(R"({"poll":[{"type":"order"}]})").value();
+  use_kind(definition, "odbc", R"({"poll":[{"type":"order"}]})");
   EXPECT_THAT(event_settings(definition),
               ElementsAre(testing::Field(&EventSetting::path, "source.types.order.vanished"),
                           testing::Field(&EventSetting::path, "settings.zone")));
   EXPECT_THAT(settings_of_version_six(definition), IsEmpty());
-  definition.settings.set("zone", json::Value::string("Asia/Shanghai"));
+  use_kind(definition, "odbc", R"({"poll":[{"type":"order"}],"zone":"Asia/Shanghai"})");
   EXPECT_THAT(settings_of_version_six(definition), ElementsAre("settings.zone"));
-  definition.settings = json::parse(R"({"poll":[{"type":"order","done":"Y"}]})").value();
+  use_kind(definition, "odbc", R"({"poll":[{"type":"order","done":"Y"}]})");
   definition.exports.clear();
   EXPECT_THAT(event_settings(definition), IsEmpty());
 }

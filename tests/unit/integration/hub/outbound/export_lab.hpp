@@ -12,6 +12,7 @@
 #include "runtime/integration/canonical/collections.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {
@@ -38,7 +39,8 @@ struct ExportLab : HubLabTest {
   }
   void start(const std::string& name, const std::string& toml, const ReadFile& read) {
     exporter.reset();
-    auto parsed = parse_definition(name, config::read_table(name, toml).value(), read);
+    auto parsed =
+        parse_definition(name, config::read_table(name, toml).value(), read, built_in_kinds());
     if (!parsed) throw std::runtime_error{parsed.error().message};
     definition = *std::move(parsed);
     for (ExportDefinition& one : definition.exports)

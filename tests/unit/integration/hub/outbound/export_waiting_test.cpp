@@ -21,7 +21,8 @@ struct NewExportTest : ExportLab {
   // Returns the declarations that a definition with these exports lacks.
   static std::string missing_in(const std::string& kind, const std::string& exports) {
     const auto text = config::read_table("a", "kind='" + kind + "'\nexport=[" + exports + "]");
-    const auto checked = parse_definition("a", text.value(), {}).value().missing.check();
+    const auto checked =
+        parse_definition("a", text.value(), {}, built_in_kinds()).value().missing.check();
     return checked ? "" : checked.error().message;
   }
 };

@@ -5,8 +5,8 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 #include "tests/unit/integration/hub/outbound/delivery_lab.hpp"
 
@@ -20,8 +20,7 @@ struct LaneCallsTest : DeliveryLab {
   LaneCallsTest() { look_up_with(R"("lookup":"/orders/{/id}")"); }
 
   void look_up_with(const std::string& settings) {
-    definition.kind = "http";
-    definition.settings = json::parse(R"({"out":[{"type":"ship",)" + settings + "}]}").value();
+    use_kind(definition, "http", R"({"out":[{"type":"ship",)" + settings + "}]}");
   }
   // Changes the order, and simulates a call for this change whose response is lost. The worker's
   // later lookup finds a matching document in the external system.
@@ -212,7 +211,7 @@ TEST_F(LaneCallsTest, AResultWaitsUntilTheFieldsOfALargeResponseAreDeclared) {
 }
 
 // A folder without a directory of collected files.
-struct CollectedFiles final : Adapter {
+struct CollectedFiles final : ExtendedAdapter {
   AdapterTraits traits() const override { return {.has_effects = true, .idempotent = true}; }
   Result<std::vector<json::Value>> decode(const RawMessage&) override {
     return fail(Errc::unsupported, "");
@@ -230,7 +229,7 @@ struct CollectedFiles final : Adapter {
 };
 
 TEST_F(LaneCallsTest, AFileThatADeadWorkerMayHaveWrittenIsHeldUnlessItIsStillThere) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   definition.effects.lanes = 1;
   for (const char* id : {"A", "B", "C"}) order(id);
   export_all();

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/outbound/delivery_lab.hpp"
 
 namespace mainstay::integration {
@@ -15,7 +16,7 @@ using testing::IsEmpty;
 
 struct PostingsTest : DeliveryLab {
   PostingsTest() {
-    definition.kind = "http";
+    use_kind(definition, "http");
     map_state_from("/state", 1);
     fail_calls(Verdict::refused);
     order("A", "five");
@@ -50,7 +51,7 @@ TEST_F(PostingsTest, AReplayIncludesTheRecordsCorrection) {
 }
 
 TEST_F(PostingsTest, OtherKindsOfAdaptersKeepTheDocuments) {
-  definition.kind = "tryton";
+  definition.capabilities.rejects_whole = false;
   map_state_from("/id", 2);
   replay();
   EXPECT_THAT(received, ElementsAre("set/A five", "post/A five"));

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/letters/letter_changes.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 
 namespace mainstay::integration {
@@ -112,7 +113,7 @@ TEST_F(ResultsTest, ARejectedResultWaitsInADeadLetterAndBlocksNothing) {
 }
 
 TEST_F(ResultsTest, OnlyTheResultKeepsALongResponse) {
-  definition.kind = "http";
+  use_kind(definition, "http");
   const std::string label(20'000, 'x');
   counterpart.answer = [&label](const Effect&) {
     return EffectResult::done(json::Value::object({{"body", json::Value::string(label)}}));
@@ -130,7 +131,7 @@ TEST_F(ResultsTest, TheSettingNamesAnotherCollectionOfTheUser) {
         json::parse(R"({"kind":"lab","export":[{"collection":"orders","results":")" + name +
                     "\"}]}")
             .value(),
-        {});
+        {}, {});
   };
   EXPECT_EQ(parse("results").value().exports[0].results, "results");
   for (const char* name : {"orders", "hub-effects", "_tokens", "a b", ""})

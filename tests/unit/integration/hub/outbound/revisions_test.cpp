@@ -1,9 +1,10 @@
 #include <gmock/gmock.h>
 
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/inbound/source.hpp"
 #include "runtime/integration/hub/letters/letter_changes.hpp"
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/record/version_ranges.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
 namespace mainstay::integration {
@@ -12,7 +13,7 @@ namespace {
 using testing::ElementsAre;
 
 // An adapter whose external system silently ignores an operation with a key that it already has.
-struct BlindAdapter final : Adapter, FindsKeys {
+struct BlindAdapter final : ExtendedAdapter {
   AdapterTraits traits() const override { return {.has_effects = true, .idempotent = true}; }
   Result<std::vector<json::Value>> decode(const RawMessage&) override {
     return fail(Errc::unsupported, "");
@@ -146,7 +147,7 @@ TEST_F(RevisionsTest, AChangeThatWaitsThroughASecondRestoreIsNotMistakenForALost
 }
 
 TEST_F(RevisionsTest, AChangeThatEqualsAnOvertakenRevisionIsSent) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   const record::MemoryState backup = north.state;
   for (const char* state : {"held", "free", "held"}) change(north, state);
   restore(backup);
@@ -166,7 +167,7 @@ TEST_F(RevisionsTest, ALookupPrecedesTheFirstRevisionEvenAfterTheVerification) {
 }
 
 TEST_F(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
-  definition.kind = "postgres";
+  use_kind(definition, "postgres");
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"order","when":{"value":"/state","in":["a","b","c"]},"key":"/id","revisions":true,"document":{"state":"/state"}},
       {"type":"cancel","when":{"value":"/state","in":["off"]},"key":"/id","revisions":true,"document":{"state":"/state"}}]})");

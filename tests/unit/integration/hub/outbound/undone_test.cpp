@@ -14,6 +14,7 @@
 #include "runtime/record/author.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/restored.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/outbound/delivery_lab.hpp"
 
 namespace mainstay::integration {
@@ -170,7 +171,7 @@ TEST_F(UndoneTest, APostingIsReportedOnlyIfItIsRepeatedWithOtherContent) {
 }
 
 TEST_F(UndoneTest, AFileThatTheReceiverHasCollectedIsNotWrittenAgain) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   order("A");
   export_all();
   back_up();

@@ -1,10 +1,9 @@
 // Tests that an export compares only the fields that its adapter writes.
-#include "runtime/integration/hub/outbound/written_form.hpp"
-
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/restored.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
 namespace mainstay::integration {
@@ -225,13 +224,6 @@ TEST_F(WrittenFormTest, AReceiverOfTheWholeDocumentGetsEveryChange) {
   }
 }
 
-TEST_F(WrittenFormTest, ALibraryGetsTheWholeDocumentWhateverItsKindIsCalled) {
-  start_form(csv);
-  EXPECT_FALSE((WrittenForm{definition, "shipments"}.is_whole()));
-  definition.library = "own.so";
-  EXPECT_TRUE((WrittenForm{definition, "shipments"}.is_whole()));
-}
-
 TEST_F(WrittenFormTest, ASparkplugCommandHasNoLines) {
   start_shipped({"mqtt", "dispatch", "topic='s'\nform='command'"});
   ship({more_bolts});
@@ -279,6 +271,7 @@ TEST_F(WrittenFormTest, EachChangeOfABookingIsReportedOnce) {
   ship({line("BOLT", "5", "C62")});
   EXPECT_THAT(letters(), SizeIs(1));
   definition.settings.find("out")->items()[0].set("name", json::Value::string("{/action}{key}"));
+  definition.capabilities = built_in_kinds().capabilities_of("file", definition.settings);
   replay();
   EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("action":"change")")));
   EXPECT_THAT(letters(), IsEmpty());
@@ -351,18 +344,6 @@ TEST_F(WrittenFormTest, AWithdrawalIsWrittenOnlyIfTheReceiverCanSeeIt) {
     EXPECT_THAT(sent(), SizeIs(is_visible ? 1 : 0));
     EXPECT_THAT(letters(), SizeIs(is_visible ? 0 : 1));
   }
-}
-
-TEST(CsvCellsTest, APointerFallsBackToTheDocumentAndAWithdrawalHasOneRow) {
-  const auto cells = [](const char* document, const std::vector<std::string>& columns) {
-    return csv_cells(json::parse(document).value(), "/lines", columns).value();
-  };
-  EXPECT_EQ(cells(R"({"order":"A","more":{},"lines":[{"item":"X"},{"item":"Y","order":"B"}]})",
-                  {"/order", "order", "/item", "/more"}),
-            (CsvCells{{"A", "", "X", ""}, {"B", "B", "Y", ""}}));
-  const char* withdrawal = R"({"order":"A","action":"withdraw","lines":[]})";
-  EXPECT_EQ(cells(withdrawal, {"/order", "/action", "item"}), (CsvCells{{"A", "withdraw", ""}}));
-  EXPECT_THAT(cells(withdrawal, {"/order", "item"}), IsEmpty());
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
 
@@ -62,7 +62,7 @@ TEST_F(ShrinkTest, TheDigestTellsOtherContentUnderTheSameKey) {
 }
 
 TEST_F(ShrinkTest, AShrunkOperationTestsALookupIfThereIsNoOther) {
-  struct Tester final : Adapter, TestsLookups {
+  struct Tester final : ExtendedAdapter {
     AdapterTraits traits() const override { return {}; }
     Result<std::vector<json::Value>> decode(const RawMessage&) override { return {}; }
     void take_applied(const FindApplied& given) override { find = given; }

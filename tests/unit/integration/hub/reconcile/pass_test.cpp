@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/integration/hub/authored_lab.hpp"
@@ -17,7 +17,7 @@
 namespace mainstay::integration {
 namespace {
 
-struct ExportedFile final : Adapter, ObservesPast {
+struct ExportedFile final : ExtendedAdapter {
   AdapterTraits traits() const override { return {}; }
   Result<std::vector<json::Value>> decode(const RawMessage&) override {
     return std::vector<json::Value>{};

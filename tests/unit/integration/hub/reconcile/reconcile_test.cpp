@@ -499,7 +499,7 @@ TEST_F(Reconcile, TooManyDifferencesAreAMistakeAndSaySo) {
 
 // A deliberately wrong adapter. It returns the cluster's own records, so it hides all
 // discrepancies.
-class Mirror final : public Adapter {
+class Mirror final : public ExtendedAdapter {
  public:
   explicit Mirror(const record::StateReader& state) : state_{state} {}
   AdapterTraits traits() const override { return {}; }
@@ -560,7 +560,7 @@ class ReconcileRandom : public testing::Test {
     world.pass(Millis{60'000});
     return planted;
   }
-  static std::map<std::string, std::string> reported(ReconcileWorld& world, Adapter& arm) {
+  static std::map<std::string, std::string> reported(ReconcileWorld& world, ExtendedAdapter& arm) {
     Reconciler reconciler{world.definition, AdapterEpoch{"wms", world.epoch}, arm, world.port};
     const auto result = reconciler.run(world.what());
     EXPECT_TRUE(result) << result.error().message;

@@ -1,6 +1,7 @@
 // Tests the repair of discrepancies through an adapter that writes files.
 #include <gmock/gmock.h>
 
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
 
 namespace mainstay::integration {
@@ -9,7 +10,7 @@ namespace {
 class FileRepair : public testing::Test, protected ReconcileWorld {};
 
 TEST_F(FileRepair, SaysThatACollectedFileIsNotWrittenAgain) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   there.idempotent = true;
   there.received = "collected/1";
   for (const std::string key : {"collected", "lost"}) {

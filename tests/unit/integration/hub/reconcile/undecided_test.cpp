@@ -1,6 +1,7 @@
 // Tests how a reconciliation follows a difference from one run to the next.
 #include <gmock/gmock.h>
 
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
 
 namespace mainstay::integration {
@@ -58,7 +59,7 @@ TEST_F(SuccessiveRuns, ARecentChangeDoesNotTurnAnOldDifferenceIntoAgreement) {
 }
 
 TEST_F(SuccessiveRuns, ADifferenceStaysTheSameWhenAnotherFileReportsIt) {
-  definition.kind = "file";
+  use_kind(definition, "file");
   put("orders", "a", R"({"n":1})");
   int files = 0;
   const auto upload = [this, &files] {

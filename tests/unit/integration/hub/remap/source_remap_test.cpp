@@ -3,6 +3,7 @@
 
 #include "runtime/integration/hub/manual_status.hpp"
 #include "runtime/integration/hub/purge/erase.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/remap/remap_lab.hpp"
 
 namespace mainstay::integration {
@@ -161,7 +162,7 @@ TEST_F(RemapTest, SourcesThatCannotBeMappedAgainAreRefused) {
     [{"collection": "orders", "key": "/id", "operation": "merge", "value": {"due": "/due"}}]})");
   EXPECT_THAT(remap(only_orders), HasSubstr("were merged"));
   for (const char* kind : {"mqtt", "http"}) {
-    definition.kind = kind;
+    use_kind(definition, kind);
     EXPECT_THAT(remap(only_orders), HasSubstr("does not keep its messages"));
   }
   EXPECT_EQ(remap(), "") << "the exports can still be remapped";

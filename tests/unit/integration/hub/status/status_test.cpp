@@ -5,6 +5,7 @@
 #include "runtime/integration/hub/status/backlog.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
+#include "tests/unit/integration/hub/built_in_kinds.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
 namespace mainstay::integration {
@@ -12,10 +13,14 @@ namespace {
 
 using testing::ElementsAre;
 
-struct HubStatusTest : HubLabTest, ChecksSetup {
+struct HubStatusTest : HubLabTest, ExtendedAdapter {
   HubStatusTest() {
     cluster.declare("orders");
-    connect_notices(reporter, cluster, epoch);
+    reporter = notice_board(cluster, epoch);
+  }
+  AdapterTraits traits() const override { return {}; }
+  Result<std::vector<json::Value>> decode(const RawMessage&) override {
+    return std::vector<json::Value>{};
   }
   Result<std::vector<SetupCheck>> check_source() override { return checks; }
   Result<std::vector<SetupCheck>> check_destinations() override { return checks; }
@@ -27,7 +32,7 @@ struct HubStatusTest : HubLabTest, ChecksSetup {
                 json::to_text(to_value(placement::adapters, row)));
   }
 
-  ReportsNotices reporter;
+  NoticeBoard reporter;
   std::vector<SetupCheck> checks;
 };
 
@@ -112,12 +117,12 @@ TEST_F(HubStatusTest, OnlyARunningSourceKnowsItsBacklog) {
 }
 
 TEST_F(HubStatusTest, OnlyTheSuccessorOfAVanishedAdapterStartsPaused) {
-  definition.kind = "odbc";
-  definition.settings = json::parse(R"({"connection":"DSN=wms;PWD=a"})").value();
+  use_kind(definition, "odbc", R"({"connection":"DSN=wms;PWD=a"})");
   const auto is_paused = [this](const std::string& settings) {
     AdapterDefinition renamed = definition;
     renamed.name = "new";
     json::merge(renamed.settings, json::parse(settings).value());
+    renamed.capabilities = built_in_kinds().capabilities_of("odbc", renamed.settings);
     return !pause_if_renamed(cluster.state, renamed).empty();
   };
   offer(1, "new", "h");

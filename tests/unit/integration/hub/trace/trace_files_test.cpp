@@ -1,6 +1,6 @@
 #include "runtime/integration/hub/trace/trace_files.hpp"
 
-#include "runtime/integration/hub/inbound/unreadable.hpp"
+#include "runtime/integration/extended_adapter.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 
 namespace mainstay::integration {
