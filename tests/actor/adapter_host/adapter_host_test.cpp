@@ -101,6 +101,7 @@ class AdapterHostTest : public fixtures::ActorTest {
     definition->name = name;
     definition->kind = "one-order";
     definition->hash = hash;
+    definition->capabilities.tests_access = true;
     definition->source.emplace().types["order"] = *mapping;
     definition->source->contracts["order"] = {};
     std::erase_if(definitions.usable, [&name](const auto& one) { return one->name == name; });

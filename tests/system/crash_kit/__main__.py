@@ -32,14 +32,14 @@ import argparse
 import sys
 
 from ..lab import scratch
-from .kit import CrashKit
+from .kit import CrashKit, Rejected
 
 
 def parse(words=None, programs="build/check"):
     parser = argparse.ArgumentParser(prog="mainstay-crash-kit", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("definition", metavar="DEFINITION")
     parser.add_argument("counterpart", metavar="COUNTERPART")
-    parser.add_argument("--library", help="the shared library that brings the kind; default: what the definition names")
+    parser.add_argument("--library", help="the shared library that brings the kind; it replaces the definition's 'library'")
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--nodes", type=int, default=1, help="1: the node starts again; 3: another one goes on. Default: 1")
     parser.add_argument("--seed", type=int, default=1)
@@ -60,6 +60,9 @@ def run(given, tell=print):
                 if (number + 1) % 50 == 0:
                     tell(f"{number + 1} kills, {kit.books.fed} inputs", flush=True)
             verdict = kit.finish(given.drain, given.all_rules)
+        except Rejected as why:
+            tell(str(why), flush=True)
+            return False
         finally:
             kit.stop()
     for line in verdict.lines:

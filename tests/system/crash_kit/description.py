@@ -15,7 +15,9 @@ The file has one class:
 `effects()` shows what the adapter did; each may be missing. With "value" in it as well the kit itself writes the record: that is for
 adapters that only carry out effects. Further optional methods switch on the checks of rules.py."""
 import importlib.util
+import json
 import pathlib
+import re
 import sys
 
 
@@ -50,6 +52,8 @@ def write_definition(source, directory, values, library=None):
             raise ValueError(f"{source}: there is no @{word}@")
         text = text.replace(f"@{word}@", str(value))
     if library is not None:
-        text = f'library = "{pathlib.Path(library).resolve()}"\n{text}'
+        top, *tables = re.split(r"(?m)^(?=[ \t]*\[)", text, maxsplit=1)  # a table may have its own key of that name
+        top = re.sub(r"""(?m)^[ \t]*(["']?)library\1[ \t]*=.*\n?""", "", top)
+        text = f"library = {json.dumps(str(pathlib.Path(library).resolve()), ensure_ascii=False)}\n{top}{''.join(tables)}"
     (directory / source.name).write_text(text, encoding="utf-8")
     return source.stem

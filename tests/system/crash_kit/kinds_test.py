@@ -14,7 +14,7 @@ from tests.system.lab.cases import run_tests
 from ..lab import scratch
 from .__main__ import parse, run
 from .books import Books, Verdict
-from .description import load_counterpart
+from .description import load_counterpart, write_definition
 
 HERE = pathlib.Path(__file__).parent
 CONSUMER = HERE.parent / "install" / "consumer"
@@ -66,6 +66,22 @@ class Kinds(KitCase):
         exact, told = self.of_kind("careless", "--library", self.library("careless"), kills=8)
         self.assertFalse(exact)
         self.assertTrue(any("doubled: thing/" in line for line in told), told)
+
+
+class Definitions(KitCase):
+    def test_the_option_replaces_only_the_adapters_library(self) -> None:
+        with scratch.directory("crash-kit") as directory:
+            source = pathlib.Path(directory) / "given" / "mine.toml"
+            source.parent.mkdir()
+            source.write_text('kind = "mine"\nlibrary = "/old.so"\n[settings]\nlibrary = "books"\n', encoding="utf-8")
+            copy = pathlib.Path(directory) / "adapters" / "mine.toml"
+            write_definition(source, copy.parent, {}, "/new.so")
+            self.assertEqual('library = "/new.so"\nkind = "mine"\n[settings]\nlibrary = "books"\n', copy.read_text(encoding="utf-8"))
+
+    def test_a_rejected_definition_is_explained(self) -> None:
+        exact, told = self.kit(CONSUMER / "line-printer.toml", CONSUMER / "line_printer_counterpart.py", "--library", HERE / "absent.so")
+        self.assertFalse(exact)
+        self.assertRegex(told[0], "the node rejects the definition: .*absent.so")
 
 
 class Verdicts(unittest.TestCase):

@@ -3,6 +3,7 @@ import json
 import pathlib
 import random
 import re
+import subprocess
 import threading
 import time
 import urllib.parse
@@ -20,6 +21,10 @@ AIMED_SECONDS = 0.02
 ANY_SECONDS = 0.5
 STEP_SECONDS = 3.0          # an adapter that does nothing for so long is killed as well
 WARNING = re.compile(r"\b(warn|warning|error)\b", re.IGNORECASE)
+
+
+class Rejected(Exception):
+    """The node does not accept the definition."""
 
 
 class Feeder(threading.Thread):
@@ -70,12 +75,21 @@ class CrashKit:
 
     def start(self):
         self.rules = Rules(self)
+        self.check_definition()
         self.cluster.start()
         for name, declaration in getattr(self.counterpart, "collections", {}).items():
             self.cluster.declare(name, **declaration)
         self.wait_placed(0)
         self.feeder = Feeder(self.books, lambda: self.done)
         self.feeder.start()
+
+    def check_definition(self) -> None:
+        self.cluster.prepare()
+        configuration = self.cluster.node_directory(1) / "mainstayd.toml"
+        check = subprocess.run([self.cluster.daemon, "--config", configuration, "--check-config"], capture_output=True,
+                               encoding="utf-8", errors="replace", timeout=60)
+        if check.returncode != 0:
+            raise Rejected(f"the node rejects the definition: {check.stderr.strip() or f'exit code {check.returncode}'}")
 
     def stop(self):
         if self.feeder is not None:

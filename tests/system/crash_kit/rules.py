@@ -126,18 +126,21 @@ class Rules:
             self.expect_once([self.books.feed()], f"after the source's clock was {'ahead' if seconds > 0 else 'behind'}")
 
     def check_history(self):
+        def has_stopped() -> bool:
+            return any(trouble.startswith("invalid_argument:") for trouble in self.hub.troubles())  # the hub puts the code first
+
         def arrived_or_stopped():
-            return not self.missing(inputs) or any("position" in trouble for trouble in self.hub.troubles())
+            return not self.missing(inputs) or has_stopped()
 
         def failure():
-            return f"the adapter neither read these nor reported trouble with its position: {self.missing(inputs)[:5]}"
+            return f"the adapter neither read these nor returned invalid_argument from fetch: {self.missing(inputs)[:5]}"
         self.counterpart.replace_history()
         inputs = [self.books.feed()]
         self.wait(arrived_or_stopped, failure)
         inputs += [self.books.feed() for _ in range(HISTORY_INPUTS)]
         self.wait(arrived_or_stopped, failure)
         self.look_at_source()
-        if any("position" in trouble for trouble in self.hub.troubles()):
+        if has_stopped():
             self.hub.reset_position()
         self.expect_once(inputs, "after the source's history changed")
 

@@ -59,7 +59,9 @@ class Model:
 
     def replace_history(self):
         self.deaf = self.fault == "skips"
-        self.trouble = [] if self.deaf else ["the position belongs to another database"]
+        self.trouble = [] if self.deaf else ["invalid_argument: the folder was replaced"]
+        if self.fault == "retries":
+            self.trouble = ["unavailable: cannot read at this position"]
 
     def obscure(self, mode):
         self.mode = mode
@@ -143,7 +145,8 @@ class RulesTest(unittest.TestCase):
 
     def test_each_fault_breaks_its_rule(self):
         for fault, rule in (("deletes", "consume"), ("skips", "history"), ("sticks", "clock"), ("believes", "lookup"),
-                            ("resends", "lookup"), ("confuses", "identity"), ("silent", "trace"), ("drops", "clock")):
+                            ("resends", "lookup"), ("confuses", "identity"), ("silent", "trace"), ("drops", "clock"),
+                            ("retries", "history")):
             with self.subTest(fault=fault):
                 kept, lines = Rules(Model(fault)).check(0)
                 self.assertFalse(kept)

@@ -13,7 +13,7 @@ mainstay_test(hub_test
 # All tests of this folder share one program, and with it built_in_kinds.cpp.
 mainstay_test(hub_capabilities_test SOURCES capabilities_test.cpp
   DEPENDS mainstay_integration mainstay_actors_adapters_edi mainstay_actors_adapters_file mainstay_actors_adapters_http
-    mainstay_actors_adapters_mqtt mainstay_actors_adapters_odbc mainstay_actors_adapters_postgres)
+    mainstay_actors_adapters_mqtt mainstay_actors_adapters_odbc mainstay_actors_adapters_postgres mainstay_actors_adapters_tryton)
 target_sources(hub_tests PRIVATE hub/built_in_kinds.cpp)
 
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)

@@ -6,6 +6,7 @@
 #include "actors/adapters/mqtt/mqtt_adapter.hpp"
 #include "actors/adapters/odbc/odbc_adapter.hpp"
 #include "actors/adapters/postgres/postgres_adapter.hpp"
+#include "actors/adapters/tryton/tryton_adapter.hpp"
 
 namespace mainstay::integration {
 
@@ -19,6 +20,7 @@ const AdapterKinds& built_in_kinds() {
     kinds.add("mqtt", {}, adapters::describe_mqtt_adapter);
     kinds.add("odbc", {}, adapters::describe_odbc_adapter);
     kinds.add("postgres", {}, adapters::describe_postgres_adapter);
+    kinds.add("tryton", {}, adapters::describe_tryton_adapter);
     return kinds;
   }();
   return all;
