@@ -38,6 +38,9 @@ class GuardedAdapter final : public integration::ExtendedAdapter {
   void keep_truncated(const integration::TruncatedMessages& messages) override {
     inner_->keep_truncated(messages);
   }
+  void take_rejections(const integration::FindRejection& find) override {
+    inner_->take_rejections(find);
+  }
   std::string with_totals_of(const std::string& saved, const std::string& asked) const override {
     return inner_->with_totals_of(saved, asked);
   }

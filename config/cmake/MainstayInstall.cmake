@@ -37,7 +37,7 @@ install(DIRECTORY schemas DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay FILES_MA
 install(DIRECTORY config/ DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay FILES_MATCHING PATTERN "*.toml" PATTERN "*.service"
         PATTERN "*.json" PATTERN "*.sql" PATTERN "*.cfg" PATTERN "*.edi" PATTERN "*.xml" PATTERN "cmake" EXCLUDE PATTERN "metrics" EXCLUDE
         PATTERN "helm" EXCLUDE PATTERN "compose" EXCLUDE PATTERN "README.md" PATTERN "*.ini" REGEX "/examples/[^/]+/[^/]+\\.(py|js|cs)$"
-        PATTERN "node_modules" EXCLUDE)
+        PATTERN "README.zh-CN.md" PATTERN "*.csv" PATTERN "*.xlsx" PATTERN "node_modules" EXCLUDE)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN "*.md" PATTERN "*.svg" PATTERN "*.png"
         PATTERN "site" EXCLUDE)
 foreach(page CHANGELOG.md LICENSE)

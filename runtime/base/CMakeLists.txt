@@ -1,6 +1,7 @@
 mainstay_library(base
   SOURCES checksum.cpp decimal.cpp definition_table.cpp ids.cpp journal.cpp json.cpp json_errors.cpp json_items.cpp json_validate.cpp
           log.cpp result.cpp time_text.cpp utf8.cpp base64.cpp hex.cpp http_date.cpp json_fields.cpp url.cpp local_date.cpp time_zone.cpp
+          converter.cpp
   DEPENDS fmt::fmt
   PRIVATE_DEPENDS PkgConfig::CURL PkgConfig::XXHASH spdlog::spdlog Boost::json absl::time)
 # These need shared libraries. As a unit of their own, they stay out of the programs of durable actors.

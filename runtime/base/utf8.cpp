@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/base/converter.hpp"
+
 namespace mainstay {
 
 CodePoint code_point_at(std::string_view text, std::size_t at) {
@@ -55,27 +57,12 @@ bool has_utf16_mark(std::string_view bytes) {
   return bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
 }
 
-// This does not use iconv, because a host may lack its UTF-16 module.
 std::string editor_text(std::string bytes) {
   if (bytes.starts_with("\xEF\xBB\xBF")) return bytes.substr(3);
-  if (!has_utf16_mark(bytes) || bytes.size() % 2 != 0) return bytes;
-  // `high` is the offset of the high byte in a 16-bit unit. The mark FF FE means little-endian.
-  const std::size_t high = bytes[0] == '\xFF' ? 1 : 0;
-  const auto unit_at = [&bytes, high](std::size_t at) {
-    return static_cast<unsigned char>(bytes[at + high]) * 256U +
-           static_cast<unsigned char>(bytes[at + 1 - high]);
-  };
+  if (!has_utf16_mark(bytes)) return bytes;
   std::string text;
-  for (std::size_t at = 2; at < bytes.size(); at += 2) {
-    std::uint32_t value = unit_at(at);
-    // A high surrogate (D800 to DBFF) must be followed by a low surrogate (DC00 to DFFF).
-    if (value >= 0xd800 && value <= 0xdfff) {
-      at += 2;
-      if (value >= 0xdc00 || at == bytes.size() || (unit_at(at) & 0xfc00) != 0xdc00) return bytes;
-      value = 0x10000 + ((value & 0x3ff) << 10 | (unit_at(at) & 0x3ff));
-    }
-    append_utf8(text, value);
-  }
+  std::string_view left = bytes;
+  if (Converter{"UTF-8", "UTF-16"}.convert(left, text) != Converter::Stop::end) return bytes;
   return text;
 }
 

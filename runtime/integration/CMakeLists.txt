@@ -13,6 +13,7 @@ set_source_files_properties(${canonical} PROPERTIES SKIP_UNITY_BUILD_INCLUSION O
 mainstay_library(integration
   SOURCES
     adapter.cpp capabilities.cpp extended_adapter.cpp
+    mapping/cell.cpp mapping/cell_rule.cpp mapping/column_mapping.cpp mapping/column_table.cpp mapping/field_schema.cpp
     mapping/clock_changes.cpp mapping/compiler.cpp mapping/condition.cpp mapping/date_pattern.cpp mapping/dates.cpp
     mapping/definition_tables.cpp mapping/exact.cpp mapping/id_fields.cpp mapping/list_merge.cpp mapping/mapping.cpp mapping/name_id.cpp
     mapping/names.cpp mapping/number.cpp mapping/own_units.cpp mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp
@@ -30,7 +31,7 @@ mainstay_library(integration
     hub/inbound/look_back.cpp hub/inbound/lost_changes.cpp hub/inbound/open_documents.cpp hub/inbound/overlaps.cpp
     hub/inbound/past_messages.cpp hub/inbound/position.cpp hub/inbound/rejections.cpp hub/inbound/removals.cpp hub/inbound/rereading.cpp
     hub/inbound/review.cpp hub/inbound/source.cpp hub/inbound/source_backfill.cpp hub/inbound/update_doubts.cpp
-    hub/inbound/updated_record.cpp hub/inbound/vanished.cpp
+    hub/inbound/updated_record.cpp hub/inbound/vanished.cpp hub/inbound/intake_rejections.cpp
     hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letter_groups.cpp hub/letters/letter_replay.cpp
     hub/letters/letters.cpp hub/letters/open_letters.cpp hub/letters/replay_preview.cpp
     hub/outbound/call_window.cpp hub/outbound/expired_deletions.cpp hub/outbound/export_change.cpp hub/outbound/export_operations.cpp
@@ -38,7 +39,7 @@ mainstay_library(integration
     hub/outbound/finished.cpp hub/outbound/instructed.cpp hub/outbound/instruction_export.cpp hub/outbound/lane.cpp
     hub/outbound/lane_calls.cpp hub/outbound/lookup_proof.cpp hub/outbound/lot_export.cpp hub/outbound/numbers.cpp hub/outbound/postings.cpp
     hub/outbound/record_export.cpp hub/outbound/results.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp
-    hub/outbound/sent_keys.cpp hub/outbound/undone.cpp
+    hub/outbound/sent_keys.cpp hub/outbound/undone.cpp hub/outbound/begun_orders.cpp hub/outbound/open_rest.cpp
     hub/purge/erase.cpp hub/purge/finished_status.cpp hub/purge/marks.cpp hub/purge/open_work.cpp hub/purge/order_links.cpp
     hub/purge/purge.cpp hub/purge/shrink.cpp
     hub/reconcile/comparison.cpp hub/reconcile/pass.cpp hub/reconcile/pass_units.cpp hub/reconcile/reconcile.cpp

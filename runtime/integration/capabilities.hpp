@@ -66,6 +66,11 @@ struct MessageCapabilities {
   std::optional<SettingAdvice> missing_event_identity = {};
   // `mainstay adapter check` may try the mapping on the first page of a backfill without bounds.
   bool can_be_sampled = false;
+  // The adapter tells the sender about dead letters (ExtendedAdapter::take_rejections()). If a
+  // fetch returns a rejected message's ID again, the sender has resubmitted it. The hub then tries
+  // it even if it is unchanged, and its success resolves the dead letter. It needs a
+  // state_version().
+  bool takes_rejections = false;
 };
 
 // What a second write of the same document does in the external system.

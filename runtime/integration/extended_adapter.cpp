@@ -140,6 +140,7 @@ Result<std::vector<json::Value>> ExtendedAdapter::decode_leniently(const RawMess
   return decode(message);
 }
 void ExtendedAdapter::keep_truncated(const TruncatedMessages&) {}
+void ExtendedAdapter::take_rejections(const FindRejection&) {}
 std::string ExtendedAdapter::with_totals_of(const std::string&, const std::string& asked) const {
   return asked;
 }

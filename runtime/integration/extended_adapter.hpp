@@ -178,6 +178,15 @@ using MappingsByType = std::map<std::string, std::shared_ptr<const Mapping>>;
 // Returns another operation of the same type that the hub has acknowledged, if it finds one.
 using FindApplied = std::function<Result<std::optional<Effect>>(const Effect&)>;
 
+// The dead letter of an inbound message.
+struct Rejection {
+  std::string reason;
+  bool is_resolved = false;  // A retry has succeeded, or a later message has replaced this one.
+};
+// Returns the dead letter of the message with this type, ID and version, if it has one. Fails if
+// the store cannot be read.
+using FindRejection = std::function<Result<std::optional<Rejection>>(const RawMessage&)>;
+
 // --- What an adapter tells the hub ---
 
 struct SetupCheck {
@@ -250,6 +259,10 @@ class ExtendedAdapter : public Adapter {
   // Names the messages that acknowledge() must not let the external system delete. The hub calls it
   // before each fetch() and acknowledge().
   virtual void keep_truncated(const TruncatedMessages& messages);
+  // Lets an adapter that `takes_rejections` pass dead letters on to their sender. It may call
+  // `find` only during fetch() and acknowledge(). The hub calls this before the first of these, and
+  // again whenever an earlier answer of `find` may have become outdated.
+  virtual void take_rejections(const FindRejection& find);
   // Returns the position to save when an operator replaces `saved` with `asked`, which is the
   // default. An adapter that stores running totals in its position can carry them over.
   virtual std::string with_totals_of(const std::string& saved, const std::string& asked) const;

@@ -27,7 +27,7 @@ mainstay_library(tool
           lab/bench.cpp records/answers.cpp records/export.cpp records/import.cpp
           records/import_cells.cpp records/import_position.cpp records/import_review.cpp records/import_schema.cpp
           records/import_open.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
-          flow/flow_factors.cpp records/import_findings.cpp records/import_numbers.cpp
+          flow/flow_factors.cpp records/import_findings.cpp records/import_mapping.cpp
           records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
           restore/restore_rescue.cpp restore/restore_write_back.cpp restore/restore_period.cpp restore/restore_tokens.cpp
   UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp

@@ -5,6 +5,7 @@
 #include "runtime/base/config/options.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/json_validate.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/integration/text/documents.hpp"
 #include "runtime/integration/text/table.hpp"
 #include "runtime/net/http/request_reader.hpp"
@@ -98,26 +99,29 @@ text::Source in_pieces(std::string_view bytes, std::size_t piece) {
 using Rows = std::vector<std::vector<std::string>>;
 
 // Returns the column names, followed by each valid row. The result is empty if the table cannot be
-// opened.
+// read to its end.
 Rows read_table(text::Source source, const text::TableForm& form = {}) {
   auto table = text::Table::open(std::move(source), form);
   if (!table) return {};
   Rows rows{table->columns()};
-  while (auto row = table->next().value()) {
+  while (auto next = table->next()) {
+    std::optional<text::TableRow>& row = *next;
+    if (!row) return rows;
     ASSERT_MSG(!row->fault.empty() || row->fields.size() == rows[0].size(), "a field a column");
     if (row->fault.empty()) rows.push_back(std::move(row->fields));
   }
-  return rows;
+  return {};
 }
 
 std::string read_documents(text::Source source) {
-  auto documents = text::Documents::open(std::move(source), 1'000).value();
+  auto documents = text::Documents::open(std::move(source), 1'000);
+  if (!documents) return "ended";
   std::string all;
-  while (auto next = documents.next()) {
+  while (auto next = documents->next()) {
     if (!*next) return all;
     all += std::to_string((*next)->line) + (*next)->text + '\n';
   }
-  return all + "ended";
+  return "ended";
 }
 
 }  // namespace
@@ -183,7 +187,8 @@ bool feed_table(std::string_view bytes) {
   ASSERT_MSG(rows == read_table(in_pieces(bytes, 3)), "pieces make the same table");
   ASSERT_MSG(read_documents(in_pieces(bytes, bytes.size())) == read_documents(in_pieces(bytes, 3)),
              "pieces make the same values");
-  if (rows.empty()) return false;
+  // An invalid byte ends the reading, so the table parser gets the repaired text too.
+  if (rows.empty()) return well_formed(bytes) != bytes && feed_table(well_formed(bytes));
   // Prefix each row with a fixed field, because the first bytes of a file can have a special
   // meaning, such as a byte order mark.
   text::TableForm form;

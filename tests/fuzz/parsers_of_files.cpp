@@ -93,7 +93,7 @@ Parser file_parser(const std::string& settings, Samples samples) {
 
 bool feed_charset(const std::string& input) {
   const auto [encoding, bytes] = split_input(input);
-  text::Decoder decoder{{.set = encoding}, text::Decoder::Wrong::is_reported};
+  text::Decoder decoder{text::EncodingHints{.set = encoding}};
   std::string pieces;
   for (std::size_t at = 0; at < bytes.size(); at += 7)
     if (!decoder.take(bytes.substr(at, 7), at + 7 >= bytes.size(), pieces)) break;

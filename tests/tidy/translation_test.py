@@ -17,7 +17,7 @@ LEAVES = {"p": "paragraph", "th": "column heading", "td": "cell"}
 
 
 def chinese_name(english):
-    return "README.zh-CN.md" if english == "README.md" else english.replace("docs/", "docs/zh-CN/", 1)
+    return english.replace("docs/", "docs/zh-CN/", 1) if english.startswith("docs/") else english.replace(".md", ".zh-CN.md")
 
 
 def english_name(name):
@@ -131,7 +131,8 @@ class TranslationTest(unittest.TestCase):
         return "\n".join(Comparison(tree, ["docs/a.md"]).differences("docs/a.md"))
 
     def test_both_languages_agree(self):
-        pages = {english_name(file.relative_to(TOP).as_posix()) for file in [*TOP.glob("*.zh-CN.md"), *TOP.glob("docs/zh-CN/**/*.md")]}
+        pages = {english_name(file.relative_to(TOP).as_posix())
+                 for pattern in ("*.zh-CN.md", "config/examples/*/*.zh-CN.md", "docs/zh-CN/**/*.md") for file in TOP.glob(pattern)}
         self.assertIn("docs/operations.md", pages)
         found = [difference for page in sorted(pages) for difference in Comparison(TOP, pages).differences(page)]
         if found:

@@ -10,7 +10,7 @@
 // 3. The first part is marked as `gathered`, because it has a row without a key or rows that are
 // not adjacent.
 //
-// text::Table parses the rows of a CSV file or a sheet. RowRules decides which rows are skipped or
+// TableReader reads the rows of a CSV file or a sheet. RowRules decides which rows are skipped or
 // rejected. origins_of() records a sheet's merged cells and number cells, which CSV text cannot
 // express. FileParts is a function that returns the next FilePart on each call.
 //
@@ -20,6 +20,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <unordered_map>
 
 #include <fmt/format.h>
@@ -29,7 +30,7 @@
 #include "actors/adapters/file/sheet_cells.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_items.hpp"
-#include "runtime/integration/text/table.hpp"
+#include "runtime/base/json_members.hpp"
 
 namespace mainstay::adapters {
 
@@ -39,8 +40,9 @@ using json::Value;
 using text::Table;
 using text::TableForm;
 using text::TableRow;
+using workbook::ReadRow;
+using workbook::TableReader;
 
-constexpr std::size_t piece_bytes = 256U << 10;
 // The prefix of an optional first line that names the delimiter, such as "sep=;". Excel uses the
 // same convention.
 constexpr std::string_view separator_word = "sep=";
@@ -53,25 +55,6 @@ constexpr std::size_t sheet_bytes_held_max = 256U << 20;
 
 char delimiter_of(const CsvForm& form) {
   return form.delimiter == '\0' ? ',' : form.delimiter;
-}
-
-text::Source pieces_of(const SharedText& text) {
-  return text::Source{[text, at = std::size_t{0}]() mutable -> Result<std::string> {
-    std::string piece = text->substr(at, piece_bytes);
-    at += piece.size();
-    return piece;
-  }};
-}
-
-// Opens the table with the configured delimiter. If that gives only one column or fails, the
-// delimiter is detected instead, because the file may come from a spreadsheet with other settings.
-Result<Table> open_table(const SharedText& text, const CsvForm& form) {
-  TableForm table = table_form_of(form);
-  auto opened = Table::open(pieces_of(text), table);
-  if (form.delimiter == '\0' || (opened && opened->columns().size() > 1)) return opened;
-  table.separator = '\0';
-  auto found = Table::open(pieces_of(text), table);
-  return found && found->columns().size() > 1 ? std::move(found) : std::move(opened);
 }
 
 // Determines the group of a row from the columns of `group_by`.
@@ -149,26 +132,26 @@ struct GroupedRow {
 // Iterates over the rows of a validated table, and assigns each row to its group.
 class GroupedRows {
  public:
-  GroupedRows(Table table, const CsvForm& form, Grouping grouping, RowRules rules)
-      : table_{std::move(table)},
-        head_{head_of(table_, form)},
+  GroupedRows(TableReader reader, const CsvForm& form, Grouping grouping, RowRules rules)
+      : reader_{std::move(reader)},
+        head_{head_of(reader_.table(), form)},
         grouping_{std::move(grouping)},
         rules_{std::move(rules)} {}
 
   bool is_grouped() const { return !grouping_.is_none(); }
-  bool is_sheet() const { return table_.is_sheet(); }
+  bool is_sheet() const { return reader_.table().is_sheet(); }
   // The error that made next() stop before the end of the table, if any.
   const std::optional<Error>& failure() const { return failure_; }
 
   std::optional<GroupedRow> next() {
     while (!failure_) {
-      auto read = table_.next();
+      auto read = reader_.next();
       ++number_;
       if (!read) {
         failure_ = read.error();
         break;
       }
-      std::optional<TableRow>& row = *read;
+      std::optional<ReadRow>& row = *read;
       if (!row) break;
       if (rules_.skips(*row)) continue;
       std::string why = rules_.objection(*row);
@@ -176,6 +159,7 @@ class GroupedRows {
       // A CSV row's syntax error need not be recorded, because decoding the message detects it
       // again.
       if (why.empty() && is_sheet()) why = std::move(row->fault);
+      if (why.empty()) why = std::move(row->misfit);
       return GroupedRow{number_,  grouping_.name_of(*row), std::move(row->text), std::move(why),
                         is_alone, origins_of(*row)};
     }
@@ -186,7 +170,7 @@ class GroupedRows {
   FilePart part_at(const GroupedRow& row) const { return {row.number, head_}; }
 
  private:
-  Table table_;
+  TableReader reader_;
   std::string head_;
   Grouping grouping_;
   RowRules rules_;
@@ -330,7 +314,7 @@ std::string shape_of_value(std::string_view field) {
 // Detects a missing header row by checking whether the column names look like data. `first` is the
 // first row after the supposed header, if there is one.
 Result<void> check_header(const Table& table, const CsvForm& form,
-                          const std::optional<TableRow>& first) {
+                          const std::optional<ReadRow>& first) {
   if (!form.header || form.header_line != 0) return {};
   const auto& names = table.columns();
   const auto missing = [](const std::string& why) {
@@ -355,7 +339,7 @@ Result<void> check_header(const Table& table, const CsvForm& form,
 }
 
 // Validates all rows in a first pass. Returns true if the rows of some group are not adjacent.
-Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& grouping,
+Result<bool> check_rows(TableReader& reader, const CsvForm& form, const Grouping& grouping,
                         RowRules& rules) {
   std::size_t rows = 0;
   std::string fault;
@@ -363,8 +347,8 @@ Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& group
   std::vector<std::uint64_t> names;  // The hash of the group key for each run of adjacent rows.
   std::string before;
   for (;; ++rows) {
-    TRY_ASSIGN(const auto row, table.next());
-    if (rows == 0) TRY(check_header(table, form, row));
+    TRY_ASSIGN(const auto row, reader.next());
+    if (rows == 0) TRY(check_header(reader.table(), form, row));
     if (!row) break;
     if (!row->fault.empty()) {
       // Two errors reject the entire file. Unbalanced quotes may have corrupted all later rows, and
@@ -425,9 +409,51 @@ Result<std::string> csv_cell(const Value& document, const Value& item, const std
   return fail(Errc::invalid_argument, "column " + column + " must be a string or a number");
 }
 
+// Calls `take` with each record of a table that is one message. Any other row that is not skipped
+// is an error. Rows that `are_split` from a file have been compared with its other rows already.
+Result<void> each_record(TableReader& reader, const CsvForm& form, bool are_split,
+                         const std::function<void(ReadRow&)>& take) {
+  RowRules rules{reader.table(), form, {}};
+  for (std::size_t records = 0, bytes = 0;;) {
+    TRY_ASSIGN(auto row, reader.next());
+    if (records == 0) TRY(check_header(reader.table(), form, row));
+    if (!row) return {};
+    if (rules.skips(*row)) continue;
+    std::string why = row->fault.empty() ? rules.objection(*row) : row->fault;
+    if (why.empty() && !are_split) why = row->misfit;
+    if (!why.empty())
+      return fail(Errc::invalid_argument, (are_split ? "in this message, " : "") + why);
+    bytes += row->text.size();
+    if (++records * row->fields.size() > json::document_values_max || bytes > sheet_bytes_held_max)
+      return too_many_fields();
+    take(*row);
+  }
+}
+
+// Returns a column's header. The pointer "/ship_to/city" gives "ship_to.city".
+std::string csv_header_of(std::string column) {
+  if (!column.starts_with('/')) return column;
+  column.erase(0, 1);
+  std::ranges::replace(column, '/', '.');
+  // A JSON pointer writes a slash in a name as "~1", and a tilde as "~0".
+  for (std::size_t at = column.find('~'); at != std::string::npos; at = column.find('~', at + 1))
+    column.replace(at, 2, column.compare(at, 2, "~1") == 0 ? "/" : "~");
+  return column;
+}
+
+// Returns the field names of the objects in the document's array "rows", in their order.
+std::vector<std::string> fields_of_rows(const Value& document) {
+  std::vector<std::string> names;
+  for (const Value& row : json::items_at(document, "rows"))
+    if (row.is(json::Type::object))
+      for (const auto& [name, unused] : row.members())
+        if (!std::ranges::contains(names, name)) names.push_back(name);
+  return names;
+}
+
 }  // namespace
 
-TableForm table_form_of(const CsvForm& form) {
+Result<TableReader> open_table(const workbook::TableFile& file, const CsvForm& form) {
   TableForm table;
   table.separator = form.delimiter;
   table.quote = form.quote;
@@ -441,46 +467,38 @@ TableForm table_form_of(const CsvForm& form) {
   } else {
     table.columns = form.columns;
   }
-  return table;
+  return file.rows(table, {.keys = form.group_by,
+                           .has_groups = !form.group_by.empty(),
+                           .keeps_totals = form.totals == TotalsRows::read,
+                           .trusts_quotes = true});
 }
 
-Result<FileParts> csv_parts(const SharedText& text, const CsvForm& form) {
-  return table_parts([&] { return open_table(text, form); }, form);
+Result<TableReader> open_table(const SharedText& text, const CsvForm& form) {
+  const auto read_at = [text](std::uint64_t offset, std::size_t bytes) -> Result<std::string> {
+    return text->substr(offset, bytes);
+  };
+  return open_table(workbook::TableFile{.bytes = {text->size(), read_at}}, form);
 }
 
-Result<FileParts> table_parts(const std::function<Result<Table>()>& open, const CsvForm& form) {
-  TRY_ASSIGN(Table first, open());
-  TRY_ASSIGN(const Grouping grouping, Grouping::of(first, form));
-  RowRules rules{first, form, grouping.columns()};
-  TRY_ASSIGN(const bool apart, check_rows(first, form, grouping, rules));
-  TRY_ASSIGN(Table table, open());
-  GroupedRows placed{std::move(table), form, grouping, std::move(rules)};
+Result<FileParts> table_parts(TableReader reader, const CsvForm& form) {
+  TRY_ASSIGN(const Grouping grouping, Grouping::of(reader.table(), form));
+  RowRules rules{reader.table(), form, grouping.columns()};
+  TRY_ASSIGN(const bool apart, check_rows(reader, form, grouping, rules));
+  TRY_ASSIGN(TableReader second, reader.again());
+  GroupedRows placed{std::move(second), form, grouping, std::move(rules)};
   if (apart) return gather(std::move(placed), form);
   const auto rows = std::make_shared<AdjacentGroups>(std::move(placed));
   return FileParts{[rows] { return rows->next(); }};
 }
 
-Result<FileParts> table_as_one_part(Table table, const CsvForm& form) {
-  RowRules rules{table, form, {}};
+Result<FileParts> table_as_one_part(TableReader reader, const CsvForm& form) {
   FilePart part;
-  for (std::size_t rows = 0;; ++rows) {
-    TRY_ASSIGN(const auto row, table.next());
-    if (rows == 0) TRY(check_header(table, form, row));
-    if (!row) return parts_in_memory({std::move(part)}, head_of(table, form));
-    if (rules.skips(*row)) continue;
-    const std::string why = row->fault.empty() ? rules.objection(*row) : row->fault;
-    if (!why.empty()) return fail(Errc::invalid_argument, why);
-    part.body.append(row->text).append("\n");
-    append_origins(part.cells, origins_of(*row));
-    if (rows * table.columns().size() > json::document_values_max ||
-        part.body.size() > sheet_bytes_held_max)
-      return too_many_fields();
-  }
-}
-
-std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form) {
-  const auto table = open_table(text, form);
-  return table ? missing_columns(*table, form) : std::vector<std::string>{};
+  const auto take = [&part](const ReadRow& row) {
+    part.body.append(row.text).append("\n");
+    append_origins(part.cells, origins_of(row));
+  };
+  TRY(each_record(reader, form, false, take));
+  return parts_in_memory({std::move(part)}, head_of(reader.table(), form));
 }
 
 std::vector<std::string> missing_columns(const Table& table, const CsvForm& form) {
@@ -504,20 +522,12 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
     own.group_by.clear();
     own.totals = TotalsRows::read;  // Totals rows were already handled when the file was split.
   }
-  TRY_ASSIGN(Table table, open_table(text, own));
-  const std::vector<std::string> names = names_of(table, form);
-  RowRules rules{table, own, {}};
+  TRY_ASSIGN(TableReader reader, open_table(text, own));
+  const std::vector<std::string> names = names_of(reader.table(), form);
   json::Array rows;
-  for (;;) {
-    TRY_ASSIGN(auto row, table.next());
-    if (rows.empty()) TRY(check_header(table, own, row));
-    if (!row) return rows;
-    if (rules.skips(*row)) continue;
-    const std::string why = row->fault.empty() ? rules.objection(*row) : row->fault;
-    if (!why.empty()) return fail(Errc::invalid_argument, (whole ? "" : "in this message, ") + why);
-    rows.push_back(object_of(names, std::move(row->fields)));
-    if (rows.size() * table.columns().size() > json::document_values_max) return too_many_fields();
-  }
+  const auto take = [&](ReadRow& row) { rows.push_back(object_of(names, std::move(row.fields))); };
+  TRY(each_record(reader, own, !whole, take));
+  return rows;
 }
 
 Result<CsvCells> csv_cells(const Value& document, const std::string& rows,
@@ -545,18 +555,29 @@ Result<CsvCells> csv_cells(const Value& document, const std::string& rows,
   return cells;
 }
 
-Result<std::string> write_csv(const Value& document, const std::string& rows, const CsvForm& form) {
+Result<std::string> write_csv(const Value& document, const std::string& rows, const CsvForm& form,
+                              bool for_spreadsheet) {
   const auto line = [&form](const std::vector<std::string>& fields) {
     return text::table_line(fields, delimiter_of(form), "\r\n", form.quote);
   };
-  std::string out = form.header ? line(form.columns) : "";
-  TRY_ASSIGN(const auto cells, csv_cells(document, rows, form.columns));
+  const std::vector<std::string> columns =
+      form.columns.empty() ? fields_of_rows(document) : form.columns;
+  if (columns.empty())
+    return fail(Errc::invalid_argument,
+                "the CSV file has no columns. Give the export a column table, or list the fields "
+                "to write in the setting 'columns'");
+  std::vector<std::string> headers = columns;
+  std::ranges::transform(headers, headers.begin(), csv_header_of);
+  std::string out = form.header ? line(headers) : "";
+  TRY_ASSIGN(auto cells, csv_cells(document, form.columns.empty() ? "/rows" : rows, columns));
   const std::string separators = std::string{delimiter_of(form)} + "\r\n";
-  for (const std::vector<std::string>& fields : cells) {
+  for (std::vector<std::string>& fields : cells) {
+    for (std::string& field : fields)
+      if (for_spreadsheet && text::is_formula(field)) field = text::as_text_cell(std::move(field));
     for (std::size_t i = 0; i < fields.size(); ++i)
       if (form.quote == '\0' && fields[i].find_first_of(separators) != std::string::npos)
         return fail(Errc::invalid_argument,
-                    "column " + form.columns[i] +
+                    "column " + columns[i] +
                         " contains a delimiter or a line break and must be quoted, but quoting is "
                         "disabled (quote = \"none\")");
     out += line(fields);

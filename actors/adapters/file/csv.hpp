@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,7 +13,7 @@
 #include "actors/adapters/file/parts.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
-#include "runtime/integration/text/table.hpp"
+#include "runtime/integration/workbook/table_reader.hpp"
 
 namespace mainstay::adapters {
 
@@ -40,21 +39,19 @@ struct CsvForm {
   TotalsRows totals = TotalsRows::read;
 };
 
-text::TableForm table_form_of(const CsvForm& form);
+// Opens a CSV file or a workbook with these settings. The errors are those of TableFile::rows().
+Result<workbook::TableReader> open_table(const workbook::TableFile& file, const CsvForm& form);
+// Opens the text of a CSV file.
+Result<workbook::TableReader> open_table(const SharedText& text, const CsvForm& form);
 
-// Splits CSV text into parts. Errors: invalid_argument, with the line number, if the text is not a
-// table, a column of `group_by` is missing, or no row has the right number of fields.
-Result<FileParts> csv_parts(const SharedText& text, const CsvForm& form);
-
-// Works like csv_parts() for any table, such as a spreadsheet. `open` must return the table from
-// its start. It is called twice, because a first pass validates all rows.
-Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
-                              const CsvForm& form);
+// Splits a table into parts. It reads the table twice, because a first pass validates all rows.
+// Errors: invalid_argument, with the line number, if a column of `group_by` is missing, or no row
+// has the right number of fields.
+Result<FileParts> table_parts(workbook::TableReader reader, const CsvForm& form);
 // Returns all rows of a sheet as one part. Errors: invalid_argument for the first rejected row.
-Result<FileParts> table_as_one_part(text::Table table, const CsvForm& form);
+Result<FileParts> table_as_one_part(workbook::TableReader reader, const CsvForm& form);
 
 // Returns the names in `form.columns` that are not in the file's header.
-std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form);
 std::vector<std::string> missing_columns(const text::Table& table, const CsvForm& form);
 
 // Parses the rows of one part, or of an entire file if `whole` is set. Each row becomes an object
@@ -74,8 +71,10 @@ Result<CsvCells> csv_cells(const json::Value& document, const std::string& rows,
 
 // Writes the document as one CSV row. If the JSON pointer `rows` is not empty, it writes one row
 // for each item of that array instead. Each entry of `form.columns` is a field name or a JSON
-// pointer. Errors: invalid_argument.
+// pointer, whose header is its names joined by points. Without columns, it writes all fields of the
+// items of the array "rows", as an export's column table makes them. If the file is
+// `for_spreadsheet`, a formula is written as text. Errors: invalid_argument.
 Result<std::string> write_csv(const json::Value& document, const std::string& rows,
-                              const CsvForm& form);
+                              const CsvForm& form, bool for_spreadsheet);
 
 }  // namespace mainstay::adapters

@@ -107,7 +107,9 @@ Result<CutFile> cut_file(std::string content, const FileForm& form) {
   CutFile result{std::move(parts), {}, file.as_set ? "" : "encoding"};
   if (form.format != FileFormat::csv) return result;
   result.is_unterminated = ends_within_line(*file.text);
-  if (!form.csv.columns.empty()) result.missing_columns = missing_columns(file.text, form.csv);
+  if (form.csv.columns.empty()) return result;
+  if (const auto reader = open_table(file.text, form.csv))
+    result.missing_columns = missing_columns(reader->table(), form.csv);
   return result;
 }
 
@@ -133,9 +135,10 @@ FileOut take_out(Settings settings, const FolderSink& usual) {
   out.form = take_form(settings);
   if (out.form.format == FileFormat::xlsx)
     settings.wrong("format", "Excel workbooks cannot be written. Use csv with mark = true");
-  if (out.form.format == FileFormat::csv && out.form.csv.columns.empty())
-    settings.wrong("columns",
-                   "is required. List the field names or JSON pointers to write as columns");
+  if (out.form.format == FileFormat::csv && out.form.csv.columns.empty() && !out.form.rows.empty())
+    settings.wrong(
+        "columns",
+        "is required with 'rows'. List the field names or JSON pointers to write as columns");
   const bool is_json = out.form.format == FileFormat::json || out.form.format == FileFormat::ndjson;
   if (is_json && !out.form.encoding.empty() && out.form.encoding != "utf-8")
     settings.wrong("encoding", "JSON files can only be written in utf-8");

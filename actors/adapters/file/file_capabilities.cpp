@@ -17,6 +17,7 @@ json::Value written_rows(const json::Value& out, const json::Value& document) {
     return items != nullptr ? *items : document;
   }
   const std::vector<std::string> columns = strings_at(out, "columns");
+  if (columns.empty()) return document;
   const auto cells = csv_cells(document, pointer, columns);
   if (!cells) return document;
   Value rows = Value::array();

@@ -144,7 +144,7 @@ Result<std::string> write_ndjson(const Value& document, const std::string& point
 Result<std::string> written(const Value& document, const FileForm& form) {
   switch (form.format) {
     case FileFormat::csv:
-      return write_csv(document, form.rows, form.csv);
+      return write_csv(document, form.rows, form.csv, form.mark);
     case FileFormat::xml:
       return json_to_xml(document, form.root, form.encoding);
     case FileFormat::ndjson:
@@ -206,8 +206,10 @@ Result<FileParts> cut(const SharedText& text, const FileForm& form) {
     }};
   switch (form.format) {
     case FileFormat::csv:
-    case FileFormat::xlsx:
-      return csv_parts(text, form.csv);
+    case FileFormat::xlsx: {
+      TRY_ASSIGN(workbook::TableReader reader, open_table(text, form.csv));
+      return table_parts(std::move(reader), form.csv);
+    }
     case FileFormat::ndjson:
       return ndjson_parts(text);
     case FileFormat::xml:

@@ -17,21 +17,12 @@ namespace mainstay::adapters {
 
 enum class FileFormat : std::uint8_t { csv, json, ndjson, xml, xlsx };
 
-// How the sheet of a workbook is read. CsvForm has the settings that all tables share.
-struct SheetForm {
-  // The name of the sheet or its position from 1, as given in the setting `sheet`.
-  std::string sheet;
-  std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
-  char decimal_mark = '.';
-  // The pattern for converting date cells to text, such as "%d.%m.%Y".
-  std::string date_format;
-};
-
 // The settings that describe the format of a file.
 struct FileForm {
   FileFormat format = FileFormat::json;
   std::string encoding;  // The configured text encoding, or "" if none is set.
-  // Starts each written file with a byte-order mark, by which spreadsheets recognize UTF-8.
+  // Starts each written file with a byte-order mark, by which spreadsheets recognize UTF-8. A CSV
+  // file is then meant for a spreadsheet.
   bool mark = false;
   CsvForm csv;
   XmlForm xml;
@@ -40,7 +31,7 @@ struct FileForm {
   std::string rows;
   // The root element of a written XML file, if the document has no single root.
   std::string root = "document";
-  SheetForm sheet;
+  workbook::WorkbookForm sheet;
 
   bool is_table() const { return format == FileFormat::csv || format == FileFormat::xlsx; }
 };
@@ -50,7 +41,7 @@ FileForm take_form(Settings& settings);
 
 struct FileText {
   SharedText text;
-  // This is false if the file's declared or detected encoding differs from the configured one.
+  // This is false if the encoding that the file states differs from the configured one.
   bool as_set = true;
 };
 // Converts the file's content to UTF-8. Errors: invalid_argument, with the line and the byte.

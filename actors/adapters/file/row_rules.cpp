@@ -71,7 +71,6 @@ RowRules::RowRules(const text::Table& table, const CsvForm& form, std::vector<st
       keys_{std::move(keys)},
       is_declared_{form.group_columns.has_value()},
       totals_{form.totals},
-      report_{names_.size(), !keys_.empty()},
       evidence_(names_.size()) {
   // A missing column is not an error, because a sender may omit a column in some files.
   for (const std::string& name : form.group_columns.value_or(std::vector<std::string>{}))
@@ -88,30 +87,14 @@ bool RowRules::is_in_group(const text::TableRow& row) const {
          });
 }
 
-bool RowRules::is_totals(const text::TableRow& row) const {
-  const auto& fields = row.fields;
-  const auto label = std::find_if(fields.begin(), fields.end(),
-                                  [](const std::string& field) { return !field.empty(); });
-  if (fields.size() != names_.size() || label == fields.end()) return false;
-  if (text::is_full_totals_row(fields)) return true;
-  // A totals row normally starts with a label such as "Total".
-  if (keys_.empty() || has_key(row))
-    return text::is_totals_row(fields, static_cast<std::size_t>(label - fields.begin()));
-  // This row has no `group_by` values. Such a totals row may repeat a date, customer or unit, so
-  // its label can be in any column.
-  return std::ranges::any_of(fields, text::is_totals_label) &&
-         std::ranges::any_of(
-             fields, [](const std::string& field) { return std::ranges::any_of(field, is_digit); });
-}
-
 // Compares each cell with the same column in the first row of its group, and counts the outcome:
 //
 //   cell                   row has the key   row has no key
 //   equal                  same              not counted
 //   empty                  same              blank
 //   has another value      different         other
-void RowRules::learn(const text::TableRow& row) {
-  if (keys_.empty() || is_declared_ || row.fields.size() != names_.size() || is_totals(row)) return;
+void RowRules::learn(const workbook::ReadRow& row) {
+  if (keys_.empty() || is_declared_ || row.fields.size() != names_.size() || row.is_totals) return;
   const bool is_keyed = has_key(row);
   if (is_keyed && !is_in_group(row)) {
     first_ = row;
@@ -164,23 +147,20 @@ std::string RowRules::contradiction(const text::TableRow& row) const {
   return {};
 }
 
-bool RowRules::skips(const text::TableRow& row) {
-  if (totals_ == TotalsRows::read) return row.is_note;
-  text::RowVerdict verdict = report_.judge(row);
-  doubt_ = std::move(verdict.doubt);
-  return is_totals(row) ? totals_ == TotalsRows::skip : verdict.is_skipped;
+bool RowRules::skips(const workbook::ReadRow& row) const {
+  return row.is_totals && totals_ != TotalsRows::read ? totals_ == TotalsRows::skip : row.is_note;
 }
 
-std::string RowRules::objection(const text::TableRow& row) {
+std::string RowRules::objection(const workbook::ReadRow& row) {
   if (row.fields.size() != names_.size()) return {};  // The table parser reports such a row.
   std::string why;
-  if (totals_ == TotalsRows::reject && is_totals(row)) {
+  if (totals_ == TotalsRows::reject && row.is_totals) {
     why = fmt::format(
         "line {} contains totals and is not data. To ignore such rows, set totals = \"skip\"",
         row.line);
-  } else if (!doubt_.empty()) {
+  } else if (!row.report_doubt.empty()) {
     why = fmt::format("line {} {}. Delete the row, or set totals = \"read\" if it is a record",
-                      row.line, doubt_);
+                      row.line, row.report_doubt);
   } else if (has_key(row)) {
     if (!is_in_group(row)) first_ = row;
     rejected_line_ = 0;

@@ -12,8 +12,7 @@
 
 #include "actors/adapters/file/csv.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
-#include "runtime/integration/text/report_rows.hpp"
-#include "runtime/integration/text/table.hpp"
+#include "runtime/integration/workbook/table_reader.hpp"
 
 namespace mainstay::adapters {
 
@@ -24,14 +23,14 @@ class RowRules {
 
   // Unless `group_columns` is set, the rules infer which columns have one value for a whole group.
   // Call learn() with every row and then finish_learning(), before the first call to objection().
-  void learn(const text::TableRow& row);
+  void learn(const workbook::ReadRow& row);
   void finish_learning();
 
-  // Returns true if the row is ignored without creating a dead letter. Pass the rows in file order.
-  bool skips(const text::TableRow& row);
-  // Returns the reason to reject a row, or "" to accept it. Call it directly after skips() has
-  // returned false for the row.
-  std::string objection(const text::TableRow& row);
+  // Returns true if the row is ignored without creating a dead letter.
+  bool skips(const workbook::ReadRow& row) const;
+  // Returns the reason to reject a row, or "" to accept it. Pass the rows that are not skipped, in
+  // file order.
+  std::string objection(const workbook::ReadRow& row);
 
  private:
   // Counts how the values in one column compare with the value in the first row of their group.
@@ -45,8 +44,6 @@ class RowRules {
     std::size_t blank = 0, other = 0;
   };
 
-  // Returns true if the row holds totals instead of data.
-  bool is_totals(const text::TableRow& row) const;
   bool has_key(const text::TableRow& row) const;
   // Returns true if the row has the same key as the first row of the current group.
   bool is_in_group(const text::TableRow& row) const;
@@ -60,11 +57,6 @@ class RowRules {
   // True if the setting `group_columns` lists the group columns, so that they need not be inferred.
   bool is_declared_ = false;
   TotalsRows totals_;
-  // Recognizes the lines of a printed report that are not data, such as signatures.
-  text::ReportRows report_;
-  // The reason why the current row may not be data, or "". skips() sets it, and objection() reports
-  // it.
-  std::string doubt_;
   std::vector<Evidence> evidence_;  // One entry for each column.
   text::TableRow first_;  // The first row of the current group. Its line is 0 if there is none.
   // The line of the last rejected row, or 0 if a row with a key has followed it.

@@ -92,6 +92,9 @@ Result<void> fit_number_cells(Value& document, const json::Array& columns, bool 
       const auto point = points.find(&cell);
       if (point == points.end() || point->second == mark || fraction_mark(cell.text()) != mark)
         continue;
+      // A column table takes a number as it is, and has its own rule for text.
+      const bool takes_number = point->second == integration::wants_number;
+      if (has_texts && takes_number) continue;
       if (has_texts)
         return fail(
             Errc::invalid_argument,
@@ -100,8 +103,9 @@ Result<void> fit_number_cells(Value& document, const json::Array& columns, bool 
                 "'decimal' to the mark that the mapping expects, and deliver the file again",
                 name, cell.text()));
       std::string text = cell.text();
-      text[text.find(mark)] = point->second;
-      cell = Value::string(std::move(text));
+      text[text.find(mark)] = takes_number ? '.' : point->second;
+      const bool is_number = takes_number && json::is_number(text);
+      cell = is_number ? Value::number(std::move(text)) : Value::string(std::move(text));
     }
   }
   return {};

@@ -9,7 +9,7 @@
 
 namespace mainstay::adapters {
 
-SheetForm take_sheet_form(Settings& settings, const CsvForm& csv);
+workbook::WorkbookForm take_sheet_form(Settings& settings, const CsvForm& csv);
 
 struct SheetParts {
   FileParts parts;

@@ -3,18 +3,15 @@
 #include <atomic>
 
 #include "actors/adapters/http/links.hpp"
+#include "runtime/base/converter.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/text/converter.hpp"
+#include "runtime/integration/text/charset.hpp"
 #include "runtime/integration/text/decoder.hpp"
 
 namespace mainstay::adapters {
 
 namespace {
-
-bool has_mark(std::string_view text) {
-  return text.starts_with("\xEF\xBB\xBF") || has_utf16_mark(text);
-}
 
 // Extracts the charset from a value such as "application/json; charset=GBK".
 std::string charset_in(std::string_view content_type) {
@@ -31,7 +28,7 @@ std::string charset_in(std::string_view content_type) {
 void warn_of_missing_module(const std::string& encoding) {
   static std::atomic_flag warned;
   const auto charset = text::charset_of(encoding);
-  if (charset && !text::Converter::knows(charset->reading) && !warned.test_and_set())
+  if (charset && !Converter::knows(charset->reading) && !warned.test_and_set())
     log_warn("adapter", "cannot read an HTTP body: {}",
              text::missing_module(charset->reading).error().message);
 }
@@ -39,8 +36,9 @@ void warn_of_missing_module(const std::string& encoding) {
 }  // namespace
 
 std::string utf8_body(std::string body, const http::Headers& headers) {
-  if (!has_mark(body) && well_formed(body) == body) return body;
-  const std::string declared = charset_in(headers.find("Content-Type").value_or(""));
+  std::string declared = charset_in(headers.find("Content-Type").value_or(""));
+  const auto charset = text::charset_of(declared);
+  if (charset && charset->name == "iso-8859-1" && well_formed(body) == body) declared.clear();
   auto text = text::to_utf8(body, {.declared = declared});
   if (!text) warn_of_missing_module(has_utf16_mark(body) ? "utf-16" : declared);
   return text ? std::move(text->text) : body;

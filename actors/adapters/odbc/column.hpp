@@ -37,6 +37,7 @@ struct Column {
   // MySQL's declared type, such as "enum('a','b')", or SQL Server's "smalldatetime".
   std::string declared = {};
   bool auto_increments = false;  // This is set only for MySQL.
+  std::size_t length = 0;        // The size that the driver reports, or 0 if it is unknown.
 };
 
 // Returns true for MySQL's ENUM and SET, which sort by member number but compare as text.

@@ -248,6 +248,7 @@ std::optional<Column> describe_column(SQLHSTMT statement, SQLUSMALLINT number, b
   described.type_name = lower(utf8_of(type_name));
   Column column = column_of(utf8_of(name), type_of(described, is_sql_server));
   column.nullable = nullable != SQL_NO_NULLS;
+  column.length = described.size;
   if (described.type_name == "smalldatetime") column.declared = described.type_name;
   return column;
 }

@@ -1,6 +1,7 @@
 // Checks that a column or a parameter stores a document's value without changing it.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -8,6 +9,10 @@
 #include "runtime/base/time_zone.hpp"
 
 namespace mainstay::adapters::odbc {
+
+inline bool is_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
+}
 
 bool starts_with_iso_date(std::string_view text);
 

@@ -65,6 +65,9 @@ class OdbcAdapter final : public integration::ExtendedAdapter {
   void keep_truncated(const integration::TruncatedMessages& messages) override {
     poller_.keep_truncated(messages);
   }
+  void take_rejections(const integration::FindRejection& find) override {
+    poller_.take_rejections(find);
+  }
   std::string unreadable() const override { return poller_.unreadable(); }
   Result<Page> backfill(const integration::Range& range, const std::string& position,
                         std::size_t messages_max) override {
@@ -86,13 +89,17 @@ class OdbcAdapter final : public integration::ExtendedAdapter {
     const Write* write = table_of(settings_.writes, effect.type);
     if (write == nullptr)
       return integration::EffectResult::failed(integration::Verdict::refused, no_write_for(effect));
-    return Writer{settings_.marker_name, *write, effect, connection_}.apply(sys::monotonic_now() +
-                                                                            call_timeout_);
+    const auto complete = with_columns_of(*write, effect.document);
+    if (!complete) return sql::unwritable(complete.error());
+    return Writer{settings_.marker_name, *complete, effect, connection_}.apply(
+        sys::monotonic_now() + call_timeout_);
   }
   Result<std::optional<json::Value>> lookup(const Effect& effect) override {
     const Write* write = table_of(settings_.writes, effect.type);
     if (write == nullptr) return fail(Errc::invalid_argument, no_write_for(effect));
-    auto found = Writer{settings_.marker_name, *write, effect, connection_}.lookup();
+    // A document without rows may still have a key that an earlier call has written.
+    const Write complete = with_columns_of(*write, effect.document).value_or(*write);
+    auto found = Writer{settings_.marker_name, complete, effect, connection_}.lookup();
     // The hub then retries, and apply() holds the operation.
     if (!found && found.error().code == sql::lacks_zone) return std::optional<json::Value>{};
     return found;

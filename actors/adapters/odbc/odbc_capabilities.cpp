@@ -51,12 +51,14 @@ integration::Repetition odbc_repetition(const json::Value& table) {
 integration::MessageCapabilities odbc_poll_capabilities(const json::Value& poll) {
   using integration::Reading;
   const bool selects_by_status = poll.find("status_column") != nullptr;
+  const bool has_lines = !items_at(poll, "lines").empty() || poll.find("group_by") != nullptr;
   return {.reading = poll.find("done") != nullptr ? Reading::marks : Reading::lists,
           .lists_skipped = true,
           .selects_by_status = selects_by_status,
           // A poll by status reads all lines each time, or reads a row only once if it marks it.
-          .can_miss_lines = !selects_by_status && !items_at(poll, "lines").empty(),
-          .can_be_sampled = true};
+          .can_miss_lines = !selects_by_status && has_lines,
+          .can_be_sampled = true,
+          .takes_rejections = poll.find("rejected") != nullptr};
 }
 
 void state_odbc_write(integration::Capabilities& stated, const json::Value& table) {
@@ -67,6 +69,11 @@ void state_odbc_write(integration::Capabilities& stated, const json::Value& tabl
   integration::OperationCapabilities& operation = stated.operations[type];
   operation.repetition = odbc_repetition(table);
   operation.replaces_lines = table.find("replace") != nullptr && table.find("lines") != nullptr;
+  // Without columns, all fields of the document's rows are written.
+  if (table.find("table") != nullptr && table.find("columns") == nullptr) {
+    stated.new_settings.emplace_back("settings.write without columns");
+    return;
+  }
   operation.written_part = [table](const json::Value& document) {
     return sql::database_fields(table, document);
   };
@@ -80,8 +87,12 @@ integration::Capabilities describe_odbc_adapter(const json::Value& settings) {
   stated.marker_name = text_of(settings, "marker_name");
   stated.secrets->emplace("connection", integration::Secrecy::connection);
   if (const json::Value* polls = settings.find("poll")) stated.poll_settings = *polls;
-  for (const json::Value& poll : items_at(settings, "poll"))
+  for (const json::Value& poll : items_at(settings, "poll")) {
     stated.messages.emplace(text_of(poll, "type"), odbc_poll_capabilities(poll));
+    for (const char* name : {"group_by", "rejected", "reason_column"})
+      if (poll.find(name) != nullptr)
+        stated.new_settings.push_back(std::string{"settings.poll."} + name);
+  }
   for (const json::Value& table : items_at(settings, "write")) state_odbc_write(stated, table);
   stated.event_settings = [settings](const integration::AdapterUse& use) {
     return sql::zone_event_setting(settings, use.has_exports);

@@ -9,6 +9,8 @@
 #include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_members.hpp"
+#include "runtime/base/json_pointer.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -75,6 +77,25 @@ void require_one(Settings& from, const std::array<const char*, 3>& names,
                              "' and '" + names[2] + "'");
 }
 
+void read_rejection(Settings& from, Poll& poll) {
+  poll.reason_column = from.text("reason_column", "");
+  const json::Value* rejected = from.value("rejected");
+  if (rejected == nullptr) {
+    if (!poll.reason_column.empty()) from.wrong("reason_column", "requires 'rejected'");
+    return;
+  }
+  poll.rejected = scalar_text(from, "rejected", *rejected);
+  if (poll.done.empty() || poll.rejected.empty() || poll.rejected == poll.done ||
+      std::ranges::contains(poll.pending, poll.rejected))
+    from.wrong("rejected", "requires 'done', and must differ from it and from 'pending'");
+  const auto is_reason = [&poll](const std::string& name) {
+    return !name.empty() && lower(name) == lower(poll.reason_column);
+  };
+  if (is_reason(poll.column) || is_reason(poll.subject) ||
+      std::ranges::any_of(poll.key, is_reason) || std::ranges::any_of(poll.columns, is_reason))
+    from.wrong("reason_column", "must not be a column that another setting names");
+}
+
 void read_poll_mode(Settings& from, Poll& poll) {
   const std::string version = from.text("version_column", "");
   const std::string timestamp = from.text("timestamp_column", "");
@@ -126,8 +147,13 @@ Poll read_poll(Settings& from) {
   poll.where = without_semicolon(from.text("where", ""));
   poll.subject = from.text("subject", "");
   read_poll_mode(from, poll);
+  read_rejection(from, poll);
   for (Settings& lines : from.tables("lines"))
     poll.lines.push_back(read_poll_lines(lines, poll.lines));
+  if (std::vector<std::string> group = take_list(from, "group_by"); !group.empty()) {
+    poll.line_key = std::exchange(poll.key, std::move(group));
+    if (!poll.lines.empty()) from.wrong("group_by", "cannot be combined with 'lines'");
+  }
   return poll;
 }
 
@@ -254,6 +280,8 @@ Write read_write(Settings& from) {
     if (from.value("lines") != nullptr)
       from.wrong("lines",
                  "requires 'table'. To replace a header and its lines, also set 'replace'");
+  } else if (!from.has("columns") && !from.has("lines")) {
+    write.constants = take_constants(from);
   } else {
     write.columns = take_columns(from, false);
     write.constants = take_constants(from);
@@ -292,6 +320,28 @@ void add_once(Settings& from, std::vector<Table>& tables, Table table) {
 }
 
 }  // namespace
+
+// The first row takes the place of a header, and the other rows become its lines.
+Result<Write> with_columns_of(Write write, const json::Value& document) {
+  if (write.table.empty() || !write.columns.empty()) return write;
+  const json::Array& rows = json::items_at(document, "rows");
+  LineTable others{write.table, "/rows", {}, write.constants, {}, 1};
+  for (const json::Value& row : rows) {
+    if (!row.is(json::Type::object)) continue;
+    for (const json::Member& field : row.members()) {
+      if (std::ranges::contains(write.columns, field.first, &Sources::value_type::first)) continue;
+      write.columns.emplace_back(field.first, "/rows/0" + json::step_to(field.first));
+      others.columns.emplace_back(field.first, json::step_to(field.first).substr(1));
+    }
+  }
+  if (write.columns.empty())
+    return fail(Errc::invalid_argument,
+                "the document has no rows for table " + write.table +
+                    ". Give the export a column table, or add 'columns' to [[settings.write]]");
+  if (!write.key_column.empty()) others.columns.emplace_back(write.key_column, "$key");
+  if (rows.size() > 1) write.lines.push_back(std::move(others));
+  return write;
+}
 
 Result<OdbcSettings> read_settings(const integration::AdapterContext& context) {
   Settings from{context.settings};

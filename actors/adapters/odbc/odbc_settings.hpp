@@ -35,7 +35,10 @@ struct PollLines {
 struct Poll {
   std::string type;  // The message type.
   std::string table;
+  // The columns that identify a message. They are those of the setting 'group_by', or else 'key'.
   std::vector<std::string> key;
+  // With 'group_by', the columns of the setting 'key', which identify and sort a group's rows.
+  std::vector<std::string> line_key;
   // The columns of the document. If this is empty, all are included.
   std::vector<std::string> columns;
   std::string where;  // An optional SQL condition.
@@ -50,6 +53,8 @@ struct Poll {
   std::vector<std::string> pending;
   // The status to set after a row was read. If it is "", the adapter does not change the rows.
   std::string done;
+  // The status to set instead if the row's message is a dead letter, and the column for its reason.
+  std::string rejected, reason_column;
   std::vector<PollLines> lines;
 };
 
@@ -68,6 +73,7 @@ struct LineTable {
   // The entries of `columns` that refer to the header row. They identify the lines to delete when a
   // document is replaced, and are set only if Write::replace is used.
   Sources header = {};
+  std::size_t skipped = 0;  // The number of items at the array's beginning that get no row.
 };
 
 // One [[settings.write]] table, which describes how outbound operations of one type are written.
@@ -75,7 +81,7 @@ struct Write {
   std::string type;  // The type of the outbound operations.
   // Exactly one of these three is set.
   std::string table, procedure, statement;
-  Sources columns;
+  Sources columns;  // If a `table` has none, the document names them (with_columns_of()).
   // Fixed values by column name, such as an initial status. The external system may change them
   // later.
   json::Object constants;
@@ -101,6 +107,11 @@ struct Write {
   // The time zone of the columns that have none, or null if it is not declared.
   ZonePtr zone;
 };
+
+// Returns the settings with which this document is written. If `write` has a table but no columns,
+// the result inserts each item of the document's array "rows", with a column for each field.
+// Errors: invalid_argument if there is no such item.
+Result<Write> with_columns_of(Write write, const json::Value& document);
 
 struct OdbcSettings {
   ConnectionOptions connection;

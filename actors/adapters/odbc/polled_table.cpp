@@ -9,7 +9,8 @@
 //   leading_rows()   Adds the lines, and builds the messages.
 //
 // Poll holds the table's settings. Relation runs the SQL on the table, Filter builds a WHERE
-// clause, and PolledLines reads one line table.
+// clause, and PolledLines reads one line table. polled_groups.cpp reads a table whose rows form
+// groups, and polled_marks.cpp changes the status of rows.
 #include "actors/adapters/odbc/polled_table.hpp"
 
 #include <algorithm>
@@ -25,8 +26,6 @@ namespace mainstay::adapters::odbc {
 namespace {
 
 constexpr std::size_t page_key_values_max = 1000;  // Oracle's limit for an IN list.
-constexpr std::size_t page_lines_max = 20'000;
-constexpr std::size_t header_lines_max = 100'000;
 // The maximum size of a page, in rows, if its rows have to be read one by one.
 constexpr std::size_t single_rows_max = 100;
 
@@ -71,7 +70,8 @@ std::string message_id(const std::string& type, const std::vector<std::string>& 
 Result<PolledTable> PolledTable::open(Connection& connection, const Poll& poll) {
   std::vector<std::string> needed = poll.columns;
   needed.insert(needed.end(), poll.key.begin(), poll.key.end());
-  needed.insert(needed.end(), {poll.column, poll.subject});
+  needed.append_range(poll.line_key);
+  needed.insert(needed.end(), {poll.column, poll.subject, poll.reason_column});
   for (const PollLines& lines : poll.lines)
     for (const auto& pair : lines.join) needed.push_back(pair.second);
   // An empty list makes Relation::open() access all columns.
@@ -116,9 +116,16 @@ Result<void> PolledTable::choose_columns() {
   // it is marked as done. A full resync then recognizes it as unchanged. With several pending
   // values, the status carries information and is kept.
   const bool hides_status = !poll_->done.empty() && poll_->pending.size() == 1;
+  // The reason of a rejection is omitted too.
+  Column reason;
+  if (!poll_->reason_column.empty()) {
+    TRY_ASSIGN(reason, relation_.column(poll_->reason_column));
+  }
   if (poll_->columns.empty())
     for (const Column& column : relation_.columns())
-      if (!hides_status || column.name != column_.name) index_of(column);
+      if ((!hides_status || column.name != column_.name) &&
+          (reason.name.empty() || column.name != reason.name))
+        index_of(column);
   for (const std::string& name : poll_->columns) {
     TRY_ASSIGN(const Column column, relation_.column(name));
     index_of(column);
@@ -129,6 +136,11 @@ Result<void> PolledTable::choose_columns() {
     key_indexes_.push_back(index_of(column));
     keys_.push_back(selected_[key_indexes_.back()]);
   }
+  for (const std::string& name : poll_->line_key) {
+    TRY_ASSIGN(const Column column, relation_.column(name));
+    line_key_indexes_.push_back(index_of(column));
+  }
+  if (!reason.name.empty()) reason_index_ = index_of(reason);
   if (!poll_->column.empty()) column_index_ = index_of(column_);
   if (poll_->subject.empty()) return {};
   TRY_ASSIGN(const Column subject, relation_.column(poll_->subject));
@@ -167,16 +179,18 @@ std::optional<Filter> PolledTable::filter_by_id(const std::string& id) const {
   return with_key(filter(), key);
 }
 
-Failure PolledTable::key_is_ambiguous(const std::vector<std::string>& key) const {
+Failure PolledTable::key_is_ambiguous(const std::vector<std::string>& columns,
+                                      const std::vector<std::string>& key) const {
   return fail(Errc::invalid_argument,
               fmt::format("{} has several rows with the key ({}) = ({}). The key must identify one "
                           "row, or rows would be skipped. Correct the rows or the setting 'key'",
-                          poll_->table, fmt::join(poll_->key, ", "), fmt::join(key, ", ")));
+                          poll_->table, fmt::join(columns, ", "), fmt::join(key, ", ")));
 }
 
-Result<std::vector<std::string>> PolledTable::key_of(const Row& row) const {
+Result<std::vector<std::string>> PolledTable::key_of(
+    const Row& row, const std::vector<std::size_t>& indexes) const {
   std::vector<std::string> key;
-  for (const std::size_t index : key_indexes_) {
+  for (const std::size_t index : indexes) {
     const Cell& cell = row.at(index);
     if (!cell)
       return fail(Errc::invalid_argument,
@@ -188,14 +202,27 @@ Result<std::vector<std::string>> PolledTable::key_of(const Row& row) const {
   return key;
 }
 
-Result<PolledRow> PolledTable::row_of(const Row& row, json::Object lines) const {
-  PolledRow polled;
+json::Object PolledTable::fields_of(const Row& row) const {
   json::Object fields;
   for (std::size_t i = 0; i < document_columns_; ++i)
     fields.emplace_back(selected_[i].name, to_json(selected_[i], row.at(i)));
-  for (const auto& [field, list] : lines) polled.lines += list.items().size();
+  return fields;
+}
+
+Result<PolledRow> PolledTable::row_of(const Row& row, json::Object lines) const {
+  json::Object fields = fields_of(row);
+  std::size_t count = 0;
+  for (const auto& [field, list] : lines) count += list.items().size();
   std::move(lines.begin(), lines.end(), std::back_inserter(fields));
-  TRY_ASSIGN(polled.key, key_of(row));
+  TRY_ASSIGN(PolledRow polled, message_of(row, std::move(fields)));
+  polled.lines = count;
+  if (reason_index_) polled.reason = row.at(*reason_index_);
+  return polled;
+}
+
+Result<PolledRow> PolledTable::message_of(const Row& row, json::Object fields) const {
+  PolledRow polled;
+  TRY_ASSIGN(polled.key, key_of(row, key_indexes_));
   integration::RawMessage& message = polled.message;
   message.id = message_id(poll_->type, polled.key);
   message.type = poll_->type;
@@ -217,7 +244,7 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
     std::vector<std::vector<std::string>> keys;
     keys.reserve(rows.size());
     for (const Row& row : rows) {
-      TRY_ASSIGN(keys.emplace_back(), key_of(row));
+      TRY_ASSIGN(keys.emplace_back(), key_of(row, key_indexes_));
     }
     const PollLines& settings = poll_->lines[table];
     TRY_ASSIGN(auto found,
@@ -293,7 +320,9 @@ std::vector<std::vector<std::vector<std::string>>> PolledTable::key_batches(
   for (const std::string& id : ids) {
     std::vector<std::string> key = key_in(id.substr(poll_->type.size() + 1));
     if (key.size() != keys_.size()) continue;
-    if (batches.empty() || batches.back().size() >= page_key_values_max / keys_.size())
+    // A single group may have more rows than one query returns.
+    if (batches.empty() || is_grouped() ||
+        batches.back().size() >= page_key_values_max / keys_.size())
       batches.emplace_back();
     batches.back().push_back(std::move(key));
   }
@@ -381,18 +410,26 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
              relation_.select(dialect.limited, expressions,
                               {filter.clause() + order_by(dialect, sorted), filter.parameters()},
                               rows_max + 1));
+  RowPage page;
+  TRY_ASSIGN(const std::size_t taken, fill_page(rows, rows_max, page));
+  if (taken == rows.size()) return page;
+  for (const std::size_t index : indexes)
+    page.after.push_back(rows[taken - 1].at(index).value_or(""));
+  return page;
+}
+
+Result<std::size_t> PolledTable::fill_page(std::span<const Row> rows, std::size_t rows_max,
+                                           RowPage& page) const {
+  const std::span<const Row> wanted = rows.first(std::min(rows.size(), rows_max));
+  if (is_grouped()) return add_groups(wanted, page);
   std::vector<std::string> previous;
   for (const Row& row : rows) {
-    TRY_ASSIGN(std::vector<std::string> key, key_of(row));
-    if (key == previous) return key_is_ambiguous(key);
+    TRY_ASSIGN(std::vector<std::string> key, key_of(row, key_indexes_));
+    if (key == previous) return key_is_ambiguous(poll_->key, key);
     previous = std::move(key);
   }
-  RowPage page;
-  TRY_ASSIGN(page.rows, leading_rows(std::span{rows}.first(std::min(rows.size(), rows_max))));
-  if (page.rows.size() == rows.size()) return page;
-  for (const std::size_t index : indexes)
-    page.after.push_back(rows[page.rows.size() - 1].at(index).value_or(""));
-  return page;
+  TRY_ASSIGN(page.rows, leading_rows(wanted));
+  return page.rows.size();
 }
 
 Result<Survey> PolledTable::survey() const {
@@ -471,44 +508,6 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   const Filter saved_row = with_key(relation_.filter(), {earlier.begin() + 1, earlier.end()});
   TRY_ASSIGN(const std::string version, extreme("max", saved_row));
   return !version.empty() && is_before(*poll_, version, earlier[0]);
-}
-
-// Sets the status of the delivered rows in `read` to done. It locks the pending rows, reads them
-// again, and updates only the rows whose content is still the delivered content. A changed row
-// stays pending, so it is delivered again.
-Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
-  // Rows without line items are updated one by one, because triggers may expect one row per
-  // statement. Header rows with line items are updated together.
-  if (lines_.empty() && read.size() > 1) {
-    for (const ReadRow& row : read) TRY(mark({&row, 1}));
-    return {};
-  }
-  std::vector<std::vector<std::string>> keys;
-  keys.reserve(read.size());
-  for (const ReadRow& row : read) keys.push_back(row.key);
-  // The filter uses the current content of `keys`, which is narrowed below to the unchanged rows.
-  const auto pending = [&] { return filter().one_of(column_, poll_->pending).among(keys_, keys); };
-  TRY_ASSIGN(const std::vector<Row> rows, relation_.locked_rows(selected_, pending()));
-  if (read.size() == 1 && rows.size() > 1) return key_is_ambiguous(read[0].key);
-  keys.clear();
-  // Builds each locked row's message again, and keeps the key if the message's version is still the
-  // one that was delivered. The loop is needed because leading_rows() may handle only some rows.
-  for (std::set<std::vector<std::string>> seen; seen.size() < rows.size();) {
-    TRY_ASSIGN(const std::vector<PolledRow> current,
-               leading_rows(std::span{rows}.subspan(seen.size())));
-    for (const PolledRow& now : current) {
-      if (!seen.insert(now.key).second) return key_is_ambiguous(now.key);
-      const auto then = std::ranges::find(read, now.key, &ReadRow::key);
-      if (then != read.end() && then->version == now.message.version) keys.push_back(now.key);
-    }
-  }
-  if (keys.empty()) return {};
-  TRY_ASSIGN(const std::int64_t affected, relation_.update({column_}, {poll_->done}, pending()));
-  if (affected != 0) return {};
-  return fail(Errc::invalid_argument,
-              fmt::format("the database did not update column {} of the row ({}) in {}. Check the "
-                          "table's triggers and the privileges of the adapter's user",
-                          column_.name, fmt::join(keys[0], ", "), poll_->table));
 }
 
 }  // namespace mainstay::adapters::odbc

@@ -3,7 +3,8 @@
 // grow with the table.
 //
 // The polling column is the version, timestamp or status column that shows which rows to read. A
-// row may have line items in other tables, which become arrays in its message.
+// row may have line items in other tables, which become arrays in its message. With the setting
+// 'group_by', a PolledRow stands for a whole group of rows, and its key is that of the group.
 #pragma once
 
 #include <optional>
@@ -30,6 +31,14 @@ struct PolledRow {
   std::size_t lines = 0;
   // If this is false, the message holds only the reason and becomes a dead letter.
   bool is_readable = true;
+  Cell reason = {};  // The content of the setting's 'reason_column'.
+};
+
+// A change of the status of rows.
+struct Marking {
+  std::vector<std::string> from;  // Only rows with one of these statuses change.
+  // With a reason, the new status is the setting 'rejected'. Otherwise, it is 'done'.
+  std::optional<std::string> reason;
 };
 
 struct RowPage {
@@ -91,11 +100,19 @@ class PolledTable {
   // or if another row has its version. Both indicate that the table was restored.
   Result<bool> contradicts(const std::vector<std::string>& earlier) const;
 
-  // Sets the status to `done` in the rows that are still pending and unchanged. REQUIRES: a
-  // transaction is open.
-  Result<void> mark(std::span<const ReadRow> read) const;
+  // Changes the status of those rows that still have the version in `read`. REQUIRES: a transaction
+  // is open, and `read` is not empty.
+  Result<void> mark(std::span<const ReadRow> read, const Marking& marking) const;
+  // Returns the versions that a rejected row may have had while it was pending. There are several
+  // if the status is part of the message.
+  std::vector<std::string> pending_versions(const PolledRow& row) const;
+  // Returns whether a rejected row already has as much of this reason as it can store.
+  bool shows_reason(const PolledRow& row, const std::string& reason) const;
 
  private:
+  static constexpr std::size_t page_lines_max = 20'000;
+  static constexpr std::size_t header_lines_max = 100'000;
+
   PolledTable(Relation relation, const Poll& poll) : relation_{std::move(relation)}, poll_{&poll} {}
 
   // Fills `selected_`, `keys_` and the indexes into `selected_`.
@@ -110,7 +127,11 @@ class PolledTable {
   Result<void> open_lines();
   // Returns the result of the SQL function "min" or "max" for the polling column, or "".
   Result<std::string> extreme(const std::string& function, const Filter& rows) const;
-  Result<std::vector<std::string>> key_of(const Row& row) const;
+  Result<std::vector<std::string>> key_of(const Row& row,
+                                          const std::vector<std::size_t>& indexes) const;
+  json::Object fields_of(const Row& row) const;
+  // Builds the message whose document has these fields, and whose identity is that of `row`.
+  Result<PolledRow> message_of(const Row& row, json::Object fields) const;
   // Builds the message of a row. `lines` holds one array of line items per line table.
   Result<PolledRow> row_of(const Row& row, json::Object lines) const;
   // Builds the messages, with line items, for as many rows from the front as can be read at once.
@@ -120,7 +141,33 @@ class PolledTable {
                                 const std::vector<std::string>& after, std::size_t rows_max) const;
   Result<RowPage> read_page(Filter filter, RowOrder order, const std::vector<std::string>& after,
                             std::size_t rows_max) const;
-  Failure key_is_ambiguous(const std::vector<std::string>& key) const;
+  // Adds the messages of at most `rows_max` rows to `page`. Returns the number of rows that it has
+  // handled, which is 0 only if there are none.
+  Result<std::size_t> fill_page(std::span<const Row> rows, std::size_t rows_max,
+                                RowPage& page) const;
+  Failure key_is_ambiguous(const std::vector<std::string>& columns,
+                           const std::vector<std::string>& key) const;
+
+  // These are in polled_groups.cpp.
+  bool is_grouped() const { return !poll_->line_key.empty(); }
+  // Works like fill_page(), but adds the complete groups to which the rows belong.
+  Result<std::size_t> add_groups(std::span<const Row> rows, RowPage& page) const;
+  // Reads all rows of a group in order. Returns none while one of them is a draft, which means that
+  // the settings do not name its status. `pattern` is Dialect::limited or Dialect::locking.
+  Result<std::vector<Row>> rows_of_group(const std::vector<std::string>& key,
+                                         std::string_view pattern) const;
+  Result<PolledRow> group_of(const std::vector<Row>& rows) const;  // REQUIRES: there is a row.
+
+  // These are in polled_marks.cpp.
+  bool has_status(const Row& row, const std::string& status) const;
+  std::vector<std::string> unsettled_statuses() const;  // Returns 'pending' and 'rejected'.
+  // Returns what the column for the reason gets.
+  Cell reason_cell(const std::optional<std::string>& reason) const;
+  // Returns whether the database has updated a row.
+  Result<bool> write_outcome(const Filter& rows, const std::optional<std::string>& reason) const;
+  Result<void> mark_group(const ReadRow& read, const Marking& marking) const;
+  Result<void> check_marked(bool is_updated, const std::vector<std::string>& key,
+                            const Marking& marking) const;
 
   Relation relation_;
   const Poll* poll_;
@@ -130,9 +177,9 @@ class PolledTable {
   // members hold indexes into this list.
   std::vector<Column> selected_;
   std::size_t document_columns_ = 0;
-  std::vector<std::size_t> key_indexes_;
+  std::vector<std::size_t> key_indexes_, line_key_indexes_;
   std::size_t column_index_ = 0;
-  std::optional<std::size_t> subject_index_;
+  std::optional<std::size_t> subject_index_, reason_index_;
   // The readers of the line tables, in the order of the poll's settings.
   std::vector<PolledLines> lines_;
   bool reads_only_keys_ = false;  // Reads only the key columns and the polling column.

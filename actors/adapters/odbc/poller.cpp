@@ -18,7 +18,7 @@
 // again from an earlier value (rewind) or stop.
 //
 // A pass over a table that is polled by status reads the pending rows. The position lists them, and
-// acknowledge() marks them (sets their status to done) after the hub has stored them.
+// acknowledge() marks them after the hub has stored them (poller_marks.cpp).
 #include "actors/adapters/odbc/poller.hpp"
 
 #include <algorithm>
@@ -42,7 +42,6 @@ constexpr std::size_t pages_per_fetch_max = 20;
 // The maximum number of rows in a page, if its rows will be marked as done. The position lists them
 // all, so this bounds its size.
 constexpr std::size_t marked_rows_max = 500;
-constexpr std::size_t marks_per_transaction = 50;
 // Rows whose polling column holds a placeholder for NULL, such as 0, are read again in every pass
 // unless there are more than this many.
 constexpr std::uint64_t unset_rows_max = 10'000;
@@ -50,11 +49,6 @@ constexpr std::size_t watched_rows_max = 10'000;
 constexpr std::size_t watched_per_pass_max = 100;
 constexpr Millis watch_pause_max{1'024'000};
 constexpr Millis warning_pause{60'000};
-
-std::string source_of(const Poll& poll) {
-  return lower(
-      fmt::format("{} by {} with the key {}", poll.table, poll.column, fmt::join(poll.key, ", ")));
-}
 
 // Returns true if the pass must read the rows whose polling column has a placeholder, such as 0.
 // They are treated like NULL. If there are many, as after a migration, they are read only when
@@ -112,13 +106,19 @@ Result<Filter> past_rows(const Poll& poll, const PolledTable& table,
       filter->compare(by_status ? table.first_key() : table.column(), sign, value);
     }
   }
-  // A row with another status, such as a draft, was never meant to be read.
+  // A row with another status, such as a draft, was never meant to be read. A rejected row waits
+  // until its owner flags it again.
   std::vector<std::string> statuses = poll.pending;
   if (!poll.done.empty()) statuses.push_back(poll.done);
   return filter->one_of(table.column(), statuses);
 }
 
 }  // namespace
+
+std::string Poller::source_of(const Poll& poll) {
+  return lower(
+      fmt::format("{} by {} with the key {}", poll.table, poll.column, fmt::join(poll.key, ", ")));
+}
 
 // Fails if the saved position belongs to another table, column or key, or if reading has been
 // stopped.
@@ -208,6 +208,7 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
 // because many applications fill such a column only when they update a row.
 Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& position,
                                             std::size_t rows_max) {
+  TRY(review_rejected(poll));
   TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, poll));
   if (!position.pass) TRY(begin_pass(poll, table, position));
   if (!position.pass) return std::vector<PolledRow>{};
@@ -361,36 +362,8 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
   }
   if (!page.messages.empty()) ++next.pages;
   returned_ = page.position = to_string(next);
+  awaits_marks_ = true;
   return page;
-}
-
-Result<void> Poller::mark(const Poll& poll, const std::vector<ReadRow>& rows) {
-  TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, poll));
-  for (std::size_t from = 0; from < rows.size(); from += marks_per_transaction) {
-    TRY(connection_.begin());
-    TRY(table.mark(
-        std::span{rows}.subspan(from, std::min(rows.size() - from, marks_per_transaction))));
-    TRY(connection_.commit());
-  }
-  return {};
-}
-
-Result<void> Poller::acknowledge(const std::string& position) {
-  mark_failure_.reset();
-  TRY_ASSIGN(PollPosition done, parse_poll_position(position, polls_));
-  const Poll* poll = table_of(polls_, done.read_type);
-  std::erase_if(done.read, [this, &done](const ReadRow& row) {
-    return truncated_.contains(message_id(done.read_type, row.key), row.version);
-  });
-  if (done.read.empty() || poll == nullptr || poll->done.empty() ||
-      done.tables[poll->type].source != source_of(*poll))
-    return {};
-  const auto marked = mark(*poll, done.read);
-  if (marked) return {};
-  connection_.close();
-  mark_failure_ = {marked.error().code, fmt::format("cannot mark the rows of table {} as done: {}",
-                                                    poll->table, marked.error().message)};
-  return Failure{*mark_failure_};
 }
 
 Result<std::vector<integration::RawMessage>> Poller::read_items(const std::string& type,

@@ -6,6 +6,8 @@
 
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,6 +35,7 @@ class Poller {
   // Sets the messages whose dead letters hold only part of the body. Their rows are the only
   // complete copy, so they are not marked as done.
   void keep_truncated(const integration::TruncatedMessages& messages) { truncated_ = messages; }
+  void take_rejections(const integration::FindRejection& find);
   // Returns the reasons why tables cannot be read, or "".
   std::string unreadable() const;
 
@@ -61,8 +64,19 @@ class Poller {
   Result<void> skip(const Poll& poll, const Error& error);
   // Records the message in `delivered_`, and returns false if it was already there.
   bool is_news(const integration::RawMessage& message);
-  // Sets the status of the rows to done.
-  Result<void> mark(const Poll& poll, const std::vector<ReadRow>& rows);
+  // Describes the table and columns to which a position belongs.
+  static std::string source_of(const Poll& poll);
+
+  // These are in poller_marks.cpp. mark_delivered() gives each row the status that its message has
+  // earned. review_rejected() updates the next page of rejected rows, if a review is due.
+  Result<void> mark_delivered(const Poll& poll, const std::vector<ReadRow>& rows, bool may_reject);
+  Result<void> review_rejected(const Poll& poll);
+  Result<void> review_row(const Poll& poll, const PolledTable& table, const PolledRow& row);
+  Result<std::optional<integration::Rejection>> rejection_of(const Poll& poll,
+                                                             const ReadRow& row) const;
+  Result<void> mark(const PolledTable& table, std::span<const ReadRow> rows,
+                    const Marking& marking);
+  Result<void> mark_one(const PolledTable& table, const ReadRow& row, Marking marking);
 
   const std::string name_;
   const std::vector<Poll>& polls_;
@@ -77,6 +91,12 @@ class Poller {
   // The watched headers by message type, sorted by the time of their next check.
   std::map<std::string, std::multimap<MonotonicTime, Watched>> watched_;
   integration::TruncatedMessages truncated_;  // The rows of these messages are not marked as done.
+  integration::FindRejection find_rejection_;
+  bool awaits_marks_ = false;  // acknowledge() has not been called for the last fetch yet.
+  // The message types whose rejected rows need a review, and the key that each running review has
+  // reached.
+  std::set<std::string> due_reviews_;
+  std::map<std::string, std::vector<std::string>> reviews_;
   // The failure of the last acknowledge(), which the next fetch reports.
   std::optional<Error> mark_failure_;
   // The reason why a table cannot be read, by message type.

@@ -30,6 +30,7 @@ class Filter {
   // result of repeated_instant() for each MySQL TIMESTAMP column, and "" for the other columns.
   Filter& after(const std::vector<Column>& columns, const std::vector<std::string>& values);
 
+  const std::string& condition() const { return sql_; }
   std::string clause() const { return sql_.empty() ? "" : " where " + sql_; }
   const std::vector<Parameter>& parameters() const { return parameters_; }
 

@@ -33,10 +33,6 @@ constexpr std::size_t similar_rows_max = 100;
 constexpr std::string_view no_row_prefix = "(no row) ";
 constexpr std::string_view start_prefix = "(started) ";
 
-bool is_ascii(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](unsigned char c) { return c < 0x80; });
-}
-
 std::vector<std::string> names_in(const Sources& columns, const json::Object& constants,
                                   std::vector<std::string> names = {}) {
   for (const auto& [name, source] : columns) names.push_back(name);
@@ -181,9 +177,12 @@ Result<Writer::Proof> Writer::find_row(const std::string& reference) {
   TRY_ASSIGN(const Values values, values_of(table, own_columns(), nullptr));
   std::vector<Column> selected = values.columns;
   TRY_ASSIGN(selected.emplace_back(), table.column(reference));
+  // If the lines are in the same table, they have the key too, and any row may come first.
+  const bool has_siblings = std::ranges::contains(write_.lines, write_.table, &LineTable::table);
+  const Filter with_key = table.filter().compare(selected.front(), "=", effect_.key);
   TRY_ASSIGN(const std::vector<Row> rows,
-             table.first_rows(selected, table.filter().compare(selected.front(), "=", effect_.key),
-                              similar_rows_max));
+             table.first_rows(selected, with_key, has_siblings ? INT32_MAX : similar_rows_max));
+  Proof found;
   for (const Row& row : rows) {
     // Many collations ignore case, but keys that differ in case name different operations.
     if (!holds_value(selected.front(), row.front(), effect_.key)) continue;
@@ -193,9 +192,10 @@ Result<Writer::Proof> Writer::find_row(const std::string& reference) {
       proof.state = Proof::State::other_content;
       if (was_rounded(selected[i], row[i], values.cells[i])) proof.rounded = selected[i].name;
     }
-    return proof;
+    if (proof.state == Proof::State::same || !has_siblings) return proof;
+    found = std::move(proof);
   }
-  return Proof{};
+  return found;
 }
 
 Result<Writer::Proof> Writer::find_marker(const std::string& marker) {
@@ -374,8 +374,8 @@ Result<void> Writer::insert_rows() {
       return fail(Errc::invalid_argument, fmt::format("the document has no array {} for table {}",
                                                       lines.each, lines.table));
     TRY_ASSIGN(const Relation line_table, open_lines(lines));
-    for (const json::Value& item : items->items()) {
-      TRY_ASSIGN(Values values, values_of(line_table, lines.columns, &item));
+    for (std::size_t i = lines.skipped; i < items->items().size(); ++i) {
+      TRY_ASSIGN(Values values, values_of(line_table, lines.columns, &items->items()[i]));
       TRY(insert(line_table, std::move(values), lines.constants));
     }
   }

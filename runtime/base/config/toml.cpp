@@ -223,18 +223,31 @@ json::Value value_of(const toml::node& node) {
   return Value::string(text.str());
 }
 
+// toml++ sorts the keys of a table. This puts the table `name` of `holder`, and the tables within
+// it, back into the order of the file. `value` is the JSON form of `holder`.
+void restore_file_order(const toml::table& holder, const std::string& name, json::Value& value) {
+  const toml::table* table = holder[name].as_table();
+  if (table == nullptr) return;
+  json::Value& sorted = *value.find(name);
+  std::ranges::sort(sorted.members(), {}, [table](const json::Member& row) {
+    const toml::source_position at = table->get(row.first)->source().begin;
+    return std::pair{at.line, at.column};
+  });
+  for (const json::Member& row : sorted.members()) restore_file_order(*table, row.first, sorted);
+}
+
 }  // namespace
 
 Result<json::Value> read_table(const std::string& file_name, const std::string& text) {
   TRY_ASSIGN(const toml::table root, parse(file_name, text));
   json::Value value = value_of(root);
-  // toml++ sorts the keys of a table. The rows of an adapter's [units] table are put back into file
-  // order, because the adapter uses the first row that matches.
-  if (const toml::table* units = root["units"].as_table())
-    std::ranges::sort(value.find("units")->members(), {}, [units](const json::Member& row) {
-      const toml::source_position at = units->get(row.first)->source().begin;
-      return std::pair{at.line, at.column};
-    });
+  // An adapter uses the first row of [units] that matches, and writes an export's columns in order.
+  restore_file_order(root, "units", value);
+  const toml::array* exports = root["export"].as_array();
+  for (std::size_t at = 0; exports != nullptr && at < exports->size(); ++at)
+    if (const toml::table* one = (*exports)[at].as_table())
+      for (const char* name : {"columns", "constants"})
+        restore_file_order(*one, name, value.find("export")->items()[at]);
   return value;
 }
 

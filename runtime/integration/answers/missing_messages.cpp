@@ -5,7 +5,6 @@
 // - Adapters that have stopped receiving.
 // - Dead letters ("letters") that mention the query's codes, and quarantined files.
 #include <algorithm>
-#include <sstream>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/mutant.hpp"
@@ -99,10 +98,9 @@ bool receives_nothing(const record::StateReader& view, const std::string& name,
 // Returns the rows of a CSV message as a JSON array. The first element is the raw first line,
 // because that line may be data rather than a header.
 Result<json::Value> rows_of_message(const std::string& body) {
-  std::istringstream stream{body};
   text::TableForm form;
   form.header_line = 1;
-  TRY_ASSIGN(auto table, text::Table::open(text::Source::of(stream), form));
+  TRY_ASSIGN(auto table, text::Table::open(text::Source::of(body), form));
   json::Array rows{json::Value::string(body.substr(0, body.find('\n')))};
   while (true) {
     TRY_ASSIGN(auto row, table.next());

@@ -1,8 +1,7 @@
 #include "runtime/integration/canonical/collections.hpp"
 
-#include <map>
-
 #include "runtime/integration/canonical/violation.hpp"
+#include "runtime/integration/mapping/column_table.hpp"
 #include "runtime/record/declaration.hpp"
 #include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
@@ -13,20 +12,6 @@ namespace {
 
 using Operation = MappedRecord::Operation;
 
-const record::Declaration* declaration_of(const std::string& collection) {
-  static const auto declarations = [] {
-    std::map<std::string, record::Declaration> all;
-    for (const DeclaredCollection& one : canonical_collections()) {
-      auto declaration = record::parse_declaration(one.declaration);
-      ASSERT_MSG(declaration.has_value(), "the canonical collections are checked by tests");
-      all.emplace(one.name, *std::move(declaration));
-    }
-    return all;
-  }();
-  const auto at = declarations.find(collection);
-  return at == declarations.end() ? nullptr : &at->second;
-}
-
 std::optional<std::string> violation_of(const record::Declaration& declaration,
                                         const json::Value& value, const std::string& path) {
   if (declaration.schema == nullptr) return std::nullopt;
@@ -36,7 +21,7 @@ std::optional<std::string> violation_of(const record::Declaration& declaration,
 }  // namespace
 
 std::optional<std::string> canonical_violation(const MappedRecord& record) {
-  const record::Declaration* declaration = declaration_of(record.collection);
+  const record::Declaration* declaration = canonical_declaration(record.collection);
   const bool whole = record.operation == Operation::put || record.operation == Operation::post;
   if (declaration == nullptr) return std::nullopt;
   if (!declaration->ledger) {

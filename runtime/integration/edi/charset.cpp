@@ -160,12 +160,8 @@ Result<std::string> text_of(std::string_view file, const std::string& encoding) 
   const std::string bytes = without_records(with_ascii_delimiters(std::string{file}));
   const std::string_view identifier = syntax_identifier_of(bytes);
   text::EncodingHints hints{encoding_of(identifier), encoding};
-  // Many senders declare UNOA or UNOB but use non-ASCII letters, so such a declaration is ignored.
-  // A declaration of UTF-8 is not needed, because valid UTF-8 is recognized anyway.
-  if (hints.declared == basic_set || hints.declared == "utf-8") hints.declared.clear();
-  // `hints.declared` is the character set from UNB, and `hints.set` is the one from the setting
-  // `encoding`.
-  if (hints.set.empty()) hints.set = "iso-8859-1";
+  // UNOA and UNOB state nothing about the non-ASCII letters that many senders use nevertheless.
+  if (hints.declared == basic_set) hints.declared.clear();
   TRY_ASSIGN(text::Decoded decoded, text::to_utf8(bytes, hints));
   // In a two-byte encoding such as UTF-16, records and delimiters can be recognized only after
   // decoding. Both steps are therefore repeated if decoding has changed the size.

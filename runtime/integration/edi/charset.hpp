@@ -18,9 +18,8 @@ namespace mainstay::edi {
 std::string encoding_of(std::string_view syntax_identifier);
 
 // Decodes a file to UTF-8, and rejoins segments that were split across lines. The character set
-// comes from a byte order mark, from UNB, or from the setting `encoding`. X12 declares no character
-// set, and defaults to ISO 8859-1. Valid UTF-8 is read as UTF-8 regardless of UNB, because many
-// senders label it UNOC. Errors: invalid_argument, naming the invalid byte.
+// comes from a byte order mark, from UNB, or from the setting `encoding`. The default is UTF-8.
+// Errors: invalid_argument, naming the invalid byte.
 Result<std::string> text_of(std::string_view file, const std::string& encoding);
 
 // Encodes an outgoing interchange in the character set that its UNB declares. UNOA has no

@@ -4,12 +4,14 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/definition_text.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/related_order.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/record/internal_collections.hpp"
@@ -81,7 +83,14 @@ class Parser {
     const Value* settings = top.find("settings");
     out_.settings = settings != nullptr ? *settings : Value::object();
     out_.capabilities = kinds.capabilities_of(out_.kind, out_.settings);
-    if (const Value* units = top.find("units"); units != nullptr) TRY(parse_units(*units));
+    out_.units = read_units(top);
+    // `hashed_`, the input of the definition's hash, already contains the units. They are appended
+    // again in the order of the file, because that order affects the mappings.
+    if (!out_.units.is(Type::null)) hashed_ += json::to_text(out_.units);
+    // Invalid units would otherwise show as an error of the first mapping that uses them.
+    if (out_.units.is(Type::null) && text.find("units") != nullptr)
+      return Failure{top.finish().error()};
+    style_ = read_cell_style(top);
     if (const Value* source = top.find("source"); source != nullptr) TRY(parse_source(*source));
     if (const Value* effects = top.find("effects"); effects != nullptr)
       TRY(parse_effects(*effects));
@@ -136,19 +145,64 @@ class Parser {
     return parsed;
   }
 
-  Result<void> parse_units(const Value& value) {
-    const auto is_code = [](const json::Member& row) {
-      return row.second.is(Type::string) && !row.second.text().empty();
-    };
-    if (!value.is(Type::object) || !std::ranges::all_of(value.members(), is_code))
-      return fail(Errc::invalid_argument,
-                  "adapter '" + out_.name +
-                      "'.units: expected a unit code for each symbol, such as kg = \"KGM\"");
-    out_.units = value;
-    // `hashed_`, the input of the definition's hash, already contains the units. They are appended
-    // again in the order of the file, because that order affects the mappings.
-    hashed_ += json::to_text(value);
-    return {};
+  // Reads the settings that a column table needs besides its columns. One of the user's own
+  // collections is declared by a file, because a definition is parsed without a cluster.
+  Result<TableTarget> target_of(Table& in, std::string name, const std::string& collection) {
+    TableTarget target{
+        .name = std::move(name), .collection = collection, .has_units = !out_.units.is(Type::null)};
+    if (const std::string file = in.text("declaration", ""); !file.empty()) {
+      const auto text = read_(file);
+      if (!text) return fail(text.error().code, in.where() + ": " + text.error().message);
+      auto declaration = record::parse_declaration(*text);
+      if (!declaration) in.problem("declaration", declaration.error().message);
+      target.declaration = std::move(declaration).value_or(record::Declaration{});
+    } else if (const record::Declaration* standard = canonical_declaration(collection)) {
+      target.declaration = *standard;
+    }
+    return target;
+  }
+
+  // Parses the mapping to which the column table in `in` has been compiled, and keeps both.
+  Result<std::shared_ptr<const Mapping>> add_table(const Table& in, ColumnTable table,
+                                                   Result<TableMapping> compiled) {
+    if (!compiled)
+      return fail(Errc::invalid_argument, in.where() + ": " + compiled.error().message);
+    auto parsed = parse_mapping(compiled->text, out_.units);
+    if (!parsed) return fail(Errc::invalid_argument, in.where() + ": " + parsed.error().message);
+    hashed_ += json::to_text(compiled->text);
+    std::vector<std::string> lines;
+    for (const std::string& field : compiled->missing)
+      lines.push_back(field == "key" ? R"(key = ["COLUMN"]  # Beside 'columns'.)"
+                                     : fmt::format(R"("COLUMN" = "{}")", field));
+    if (!lines.empty())
+      out_.missing.add("the columns of " + in.where(),
+                       "Name the column of each required field, or put the field in 'constants'.",
+                       fmt::to_string(fmt::join(lines, "\n")));
+    out_.tables.push_back({(*parsed)->name(), std::move(table), *std::move(compiled)});
+    return parsed;
+  }
+
+  Result<std::shared_ptr<const Mapping>> reading_table(Table& in, std::string name,
+                                                       const std::string& collection, RowUse use) {
+    ColumnTable table = read_column_table(in, TableDirection::reading, style_);
+    TRY_ASSIGN(TableTarget target, target_of(in, std::move(name), collection));
+    target.use = use;
+    auto compiled = reading_mapping(table, target);
+    return add_table(in, std::move(table), std::move(compiled));
+  }
+
+  Result<std::shared_ptr<const Mapping>> writing_table(Table& in,
+                                                       const ExportDefinition& exported) {
+    const std::string type = in.text("type", exported.collection);
+    ColumnTable table = read_column_table(in, TableDirection::writing, style_);
+    TRY_ASSIGN(const TableTarget target, target_of(in, "out-" + type, exported.collection));
+    // Each operation key consists of the type, a slash and the record's key.
+    if (type.contains('/') || !key_prefixes_.insert(type).second)
+      in.problem("type", "must differ from that of the other exports, and must not contain '/'");
+    TRY(in.finish());
+    auto compiled =
+        writing_mapping(table, target, type, exported.changed_bookings == ChangedBookings::send);
+    return add_table(in, std::move(table), std::move(compiled));
   }
 
   // Parses one entry of `types`. For the mere name of a mapping file, it drafts the contract.
@@ -164,12 +218,23 @@ class Parser {
                        draft_contract({out_, type, rules}, value.text()));
       return {};
     }
-    if (!value.is(Type::object) || text_of(value, "mapping").empty())
+    const bool has_columns = value.find("columns") != nullptr;
+    if (has_columns == !text_of(value, "mapping").empty())
       return fail(Errc::invalid_argument, where +
-                                              ": expected a table with 'mapping' and "
-                                              "'messages'");
+                                              ": expected a table with 'mapping' and 'messages', "
+                                              "or with 'columns' in place of 'mapping'");
     Table in{where, value};
-    TRY_ASSIGN(source.types[type], mapping(where + ".mapping", in.text("mapping", ""), &rules));
+    if (has_columns) {
+      const std::string collection = in.text("collection", "");
+      if (collection.empty())
+        return fail(Errc::invalid_argument, where + ".collection: is required with 'columns'");
+      const RowUse use =
+          text_of(value, "messages") == "changes" ? RowUse::changes : RowUse::records;
+      TRY_ASSIGN(source.types[type], reading_table(in, "in-" + type, collection, use));
+      rules = out_.tables.back().compiled.text;
+    } else {
+      TRY_ASSIGN(source.types[type], mapping(where + ".mapping", in.text("mapping", ""), &rules));
+    }
     source.contracts[type] = read_contract(in, {out_, type, rules});
     if (source.contracts[type].messages == Contract::Messages::events)
       require_event_identity({out_, type, rules}, out_.missing);
@@ -236,6 +301,20 @@ class Parser {
     return ChangedBookings::hold;
   }
 
+  static BegunOrders begun_orders_setting(Table& in, const ExportDefinition& exported) {
+    if (in.find("begun_orders") == nullptr) return BegunOrders::undeclared;
+    const std::string choice = in.text("begun_orders", "");
+    if (!exported.takes_instruction || !is_trade_order(exported.collection))
+      in.problem("begun_orders", "applies only to the instructions of orders and purchase_orders");
+    if (choice == "known") return BegunOrders::known;
+    if (choice != "rest") in.problem("begun_orders", R"(expected "known" or "rest")");
+    if (exported.since > WallTime{})
+      in.problem(
+          "begun_orders",
+          R"(cannot be "rest", because 'since' leaves earlier orders to the external system)");
+    return BegunOrders::rest;
+  }
+
   Result<void> parse_export(const std::string& where, const Value& value) {
     Table in{where, value};
     ExportDefinition out;
@@ -243,12 +322,15 @@ class Parser {
     out.collection = in.text("collection", "", true);
     out.results = results_setting(in, out.collection);
     out.changed_bookings = changed_bookings_setting(in);
+    const bool has_columns = value.find("columns") != nullptr;
     const bool is_mapped = in.find("mapping") != nullptr;
+    if (has_columns && is_mapped) in.problem("mapping", "cannot be combined with 'columns'");
     const std::string file = in.text("mapping", "", is_mapped);
     const std::string input = in.text("input", is_mapped ? "record" : "instruction");
     out.takes_instruction = input == "instruction";
     if (!out.takes_instruction && (input != "record" || !is_mapped))
       in.problem("input", "expected \"instruction\", or \"record\" together with a mapping");
+    out.begun_orders = begun_orders_setting(in, out);
     for (auto [name, filter] : {std::pair{"where", &out.where}, {"except", &out.except}}) {
       *filter = in.filter(name);
       for (const auto& [pointer, wanted] : *filter)
@@ -256,12 +338,15 @@ class Parser {
           in.problem(name, "'" + pointer + "' is not a valid JSON pointer");
     }
     if (belongs_to_partners(out.collection) && in.find("where") == nullptr) require_filter(out);
-    if (!is_mapped && !unmapped_.insert(out.collection).second)
+    if (!is_mapped && !has_columns && !key_prefixes_.insert(out.collection).second)
       in.problem("mapping", "is required for the second export of a collection");
-    TRY(in.finish());
     // An export without a mapping file sends the whole instruction, which is the record as prepared
     // for the receiver, with an action and net quantities.
     out.mapping = whole_instruction_mapping(out.collection, out_);
+    if (has_columns) {
+      TRY_ASSIGN(out.mapping, writing_table(in, out));
+    }
+    TRY(in.finish());
     if (is_mapped) {
       TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
     }
@@ -298,23 +383,32 @@ class Parser {
     out.every = in.duration("every", out.every, Millis{100}, Millis{7LL * 86'400'000});
     out.settle = in.duration("settle", out.settle, Millis{0}, Millis{86'400'000});
     out.repair = in.boolean("repair", false);
-    const std::string file = in.text("mapping", "", true);
+    const bool has_columns = value.find("columns") != nullptr;
+    const std::string file = has_columns ? "" : in.text("mapping", "", true);
     out.where = in.filter("where");
     out.except = in.filter("except");
     for (const std::string& pointer : out.fields)
       if (const auto good = json::check_pointer(pointer); !good)
         in.problem("fields", "'" + pointer + "' is not a valid JSON pointer");
+    if (has_columns && !out.collection.empty()) {
+      const RowUse use = out.balances ? RowUse::balances : RowUse::compared;
+      TRY_ASSIGN(out.mapping, reading_table(in, "list-" + out.name, out.collection, use));
+    }
     TRY(in.finish());
-    TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
+    if (!has_columns) {
+      TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
+    }
     out_.reconciles.push_back(std::move(out));
     return {};
   }
 
   const ReadFile& read_;
   AdapterDefinition out_;
+  CellStyle style_;  // What the definition declares for all its column tables.
   // The text of the definition and of its mappings, from which `hash` is computed.
   std::string hashed_;
-  std::set<std::string> unmapped_;  // The collections that are exported without a mapping.
+  // The operation types of the exports without a mapping file. Their operation keys start with it.
+  std::set<std::string> key_prefixes_;
 };
 
 }  // namespace

@@ -8,7 +8,7 @@
 //   [settings]                       Settings that are specific to the kind.
 //   [units]                          The external system's symbols for units.
 //   [source]                         Inbound messages: polling, batch size and ordering.
-//   [source.types.order]             The mapping file and the contract of a message type.
+//   [source.types.order]             The mapping or column table, and the contract, of a type.
 //   [effects]                        Outbound operations: workers, rate, retries and timeouts.
 //   [[export]]                       The record changes that become outbound operations.
 //   [[reconcile]]                    A periodic comparison with the external system.
@@ -27,6 +27,7 @@
 #include "runtime/base/time.hpp"
 #include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/contract.hpp"
+#include "runtime/integration/mapping/column_table.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
@@ -83,6 +84,13 @@ enum class ChangedBookings : std::uint8_t {
   hold,        // The receiver would book it again, so the change becomes a dead letter.
 };
 
+// What an export does with an order that is partly delivered before it was sent.
+enum class BegunOrders : std::uint8_t {
+  undeclared,  // The order is held until the user declares one of the others.
+  known,       // The receiver has the order, and gets only its later changes.
+  rest,        // The receiver gets what is still open.
+};
+
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
@@ -97,6 +105,7 @@ struct ExportDefinition {
   std::vector<std::pair<std::string, std::string>> where = {}, except = {};
   std::string results = {};  // The collection for the results of its operations, or "".
   ChangedBookings changed_bookings = ChangedBookings::undeclared;
+  BegunOrders begun_orders = BegunOrders::undeclared;
 };
 
 struct ReconcileDefinition {
@@ -115,6 +124,13 @@ struct ReconcileDefinition {
   Millis every{60'000};
   Millis settle{5'000};  // Records that changed within this period are not compared yet.
   bool repair = false;   // Whether repairable discrepancies are repaired automatically.
+};
+
+// A column table of a definition, and the mapping to which it has been compiled.
+struct DefinedTable {
+  std::string name;  // The name of the mapping.
+  ColumnTable table;
+  TableMapping compiled;
 };
 
 struct AdapterDefinition {
@@ -142,6 +158,7 @@ struct AdapterDefinition {
   MissingDeclarations missing = {};
   // What the kind states for these settings. The hub asks this, and never `kind` or `settings`.
   Capabilities capabilities = {};
+  std::vector<DefinedTable> tables = {};
 };
 
 // The adapters that a node can run, according to the files in its adapter directory.

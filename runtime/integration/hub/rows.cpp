@@ -66,6 +66,7 @@ void effect_row_fields(json::Fields& f, EffectRow& row) {
   f.optional("finished", row.finished);
   f.optional("receipt", row.receipt);
   f.optional("results", row.results);
+  f.optional("adopted", row.is_adopted);
   f.optional("detail", row.detail);
   if (is_open(row.state)) f.write_only("open", row.adapter);
 }

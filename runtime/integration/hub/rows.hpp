@@ -116,6 +116,8 @@ struct EffectRow {
   // Like `content`, but only for the fields that the adapter writes. It is empty if the adapter
   // writes the whole document, and in older rows.
   std::string written = {};
+  // It was never sent, and only stands for an order that the receiver already had (begun_orders).
+  bool is_adopted = false;
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
   void set_source_order(const SourceOrder& order) {

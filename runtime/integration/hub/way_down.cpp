@@ -45,6 +45,12 @@ std::vector<std::string> settings_of_version_six(const AdapterDefinition& defini
   if (std::ranges::contains(definition.exports, std::optional{WallTime{}},
                             &ExportDefinition::since))
     names.emplace_back(R"(since = "beginning")");
+  if (!definition.tables.empty()) names.emplace_back("columns");
+  const auto declares_begun_orders = [](const ExportDefinition& exported) {
+    return exported.begun_orders != BegunOrders::undeclared;
+  };
+  if (std::ranges::any_of(definition.exports, declares_begun_orders))
+    names.emplace_back("export.begun_orders");
   return names;
 }
 

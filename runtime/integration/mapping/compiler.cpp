@@ -14,7 +14,8 @@ using json::Type;
 constexpr std::string_view common_options[] = {"when", "default", "required", "keep_null"};
 
 const Operator* find_operator(std::string_view name) {
-  for (const auto* table : {&shape_operators(), &text_operators(), &number_operators()})
+  for (const auto* table :
+       {&shape_operators(), &text_operators(), &number_operators(), &cell_operators()})
     for (const Operator& one : *table)
       if (one.name == name) return &one;
   return nullptr;
@@ -22,7 +23,8 @@ const Operator* find_operator(std::string_view name) {
 
 std::string operator_names() {
   std::vector<std::string_view> names;
-  for (const auto* table : {&shape_operators(), &text_operators(), &number_operators()})
+  for (const auto* table :
+       {&shape_operators(), &text_operators(), &number_operators(), &cell_operators()})
     for (const Operator& one : *table) names.push_back(one.name);
   std::sort(names.begin(), names.end());
   return fmt::to_string(fmt::join(names, " "));

@@ -29,6 +29,7 @@ struct Operator {
 const std::vector<Operator>& shape_operators();   // Defined in shape.cpp.
 const std::vector<Operator>& text_operators();    // Defined in text.cpp.
 const std::vector<Operator>& number_operators();  // Defined in number.cpp.
+const std::vector<Operator>& cell_operators();    // Defined in cell_rule.cpp.
 
 class Compiler {
  public:

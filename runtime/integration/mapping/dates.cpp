@@ -24,10 +24,8 @@ Failure bad_date(std::string what) {
   return fail(Errc::invalid_argument, std::move(what));
 }
 
-DatePattern known_pattern(std::string_view text) {
-  auto pattern = DatePattern::parse(text);
-  ASSERT(pattern.has_value());
-  return *std::move(pattern);
+std::string quoted_date(std::string_view given) {
+  return "'" + std::string{given.substr(0, 48)} + "' ";
 }
 
 // Parses RFC 3339. It also accepts a space instead of the "T", and a missing offset.
@@ -189,6 +187,12 @@ bool stays_as_it_is(const DateForm& form, bool has_time) {
 
 }  // namespace
 
+DatePattern known_pattern(std::string_view text) {
+  auto pattern = DatePattern::parse(text);
+  ASSERT(pattern.has_value());
+  return *std::move(pattern);
+}
+
 Result<void> check_form(const DateForm& form) {
   if (form.as && form.as->has("E"))
     return bad_date(
@@ -209,23 +213,26 @@ Result<void> check_form(const DateForm& form) {
 
 Result<std::string> date_text(std::string_view given, const DateForm& form, bool* is_guess) {
   const std::string plain = plain_signs(given);
-  const std::string_view text = trimmed(plain);
-  const std::string shown = "'" + std::string{given.substr(0, 48)} + "' ";
-  const auto parts = parts_read(text, form);
-  if (!parts) return bad_date(shown + parts.error().message);
-  if (!is_valid_date_time(*parts)) return bad_date(shown + "is not a valid date");
-  if (stays_as_it_is(form, parts->has_time)) return form.as->write(*parts);
-  if (!parts->offset && !form.zone)
-    return bad_date(shown + "has no UTC offset. Set \"zone\" or \"offset\" in the rule");
-  const local_seconds local = local_time_in(*parts);
+  const auto parts = parts_read(trimmed(plain), form);
+  if (!parts) return bad_date(quoted_date(given) + parts.error().message);
+  return converted_date(given, *parts, form, is_guess);
+}
+
+Result<std::string> converted_date(std::string_view given, const DateParts& parts,
+                                   const DateForm& form, bool* is_guess) {
+  if (!is_valid_date_time(parts)) return bad_date(quoted_date(given) + "is not a valid date");
+  if (stays_as_it_is(form, parts.has_time)) return form.as->write(parts);
+  if (!parts.offset && !form.zone)
+    return bad_date(quoted_date(given) +
+                    "has no UTC offset. Set \"zone\" or \"offset\" in the rule");
+  const local_seconds local = local_time_in(parts);
   const std::chrono::sys_seconds moment =
-      parts->offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts->offset}
-                    : form.zone->moment_of(local);
+      parts.offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts.offset}
+                   : form.zone->moment_of(local);
   // The result is a guess in two cases. A clock change may have skipped the local time, so that the
   // UTC offset that the conversion assumed is not in effect at `moment`. Or a clock change may
   // repeat the local time with another offset.
-  if (is_guess != nullptr && !parts->offset && parts->has_time &&
-      (!form.as || form.as->has_time())) {
+  if (is_guess != nullptr && !parts.offset && parts.has_time && (!form.as || form.as->has_time())) {
     const seconds assumed = local.time_since_epoch() - moment.time_since_epoch();
     const seconds later = form.zone->offset_at(moment + std::chrono::hours{3});
     *is_guess = form.zone->offset_at(moment) != assumed ||
@@ -236,8 +243,9 @@ Result<std::string> date_text(std::string_view given, const DateForm& form, bool
     offset = form.as_zone ? form.as_zone->offset_at(moment)
                           : local.time_since_epoch() - moment.time_since_epoch();
   DateParts written = parts_at(moment, offset);
-  if (written.year < 0 || written.year > 9999) return bad_date(shown + "is not a valid date");
-  written.fraction = parts->fraction;
+  if (written.year < 0 || written.year > 9999)
+    return bad_date(quoted_date(given) + "is not a valid date");
+  written.fraction = parts.fraction;
   if (form.as) return form.as->write(written);
   static const DatePattern utc = known_pattern("%Y-%m-%dT%H:%M:%S");
   return utc.write(written) + (written.fraction.empty() ? "" : "." + written.fraction) + "Z";

@@ -23,6 +23,9 @@ struct DateForm {
   ZonePtr as_zone;
 };
 
+// REQUIRES: the text is a valid pattern.
+DatePattern known_pattern(std::string_view text);
+
 // Validates a form. Errors: invalid_argument if the input pattern has no complete date, if the UTC
 // offset is needed but cannot be determined, or if the output pattern has %E.
 Result<void> check_form(const DateForm& form);
@@ -32,5 +35,8 @@ Result<void> check_form(const DateForm& form);
 // check_form().
 Result<std::string> date_text(std::string_view text, const DateForm& form,
                               bool* is_guess = nullptr);
+// Works like date_text(), for a text that has already been read as `parts`.
+Result<std::string> converted_date(std::string_view given, const DateParts& parts,
+                                   const DateForm& form, bool* is_guess);
 
 }  // namespace mainstay::integration

@@ -1,10 +1,24 @@
 #include "runtime/integration/mapping/definition_tables.hpp"
 
+#include <algorithm>
 #include <tuple>
 
+#include "runtime/base/definition_table.hpp"
 #include "runtime/integration/mapping/units.hpp"
 
 namespace mainstay::integration {
+
+json::Value read_units(DefinitionTable& in) {
+  const json::Value* table = in.find("units");
+  if (table == nullptr) return {};
+  const auto is_code = [](const json::Member& row) {
+    return row.second.is(json::Type::string) && !row.second.text().empty();
+  };
+  if (table->is(json::Type::object) && std::ranges::all_of(table->members(), is_code))
+    return *table;
+  in.problem("units", "expected a unit code for each symbol, such as kg = \"KGM\"");
+  return {};
+}
 
 json::Value unit_symbols(const json::Value& units) {
   if (!units.is(json::Type::object)) return {};

@@ -6,7 +6,14 @@
 
 #include "runtime/integration/mapping/mapping.hpp"
 
+namespace mainstay {
+class DefinitionTable;
+}  // namespace mainstay
+
 namespace mainstay::integration {
+
+// Returns the setting `units`, or null if it is absent. An invalid one is a problem of `in`.
+json::Value read_units(DefinitionTable& in);
 
 // Inverts a [units] table, which maps an external system's unit symbols to standard unit codes. If
 // several symbols have the same code, the first symbol is used. A code without a symbol gets the

@@ -1,9 +1,6 @@
 #include "runtime/integration/mapping/id_fields.hpp"
 
-#include <map>
-
-#include "runtime/base/json_members.hpp"
-#include "runtime/integration/mapping/declared_collections.hpp"
+#include "runtime/integration/mapping/column_table.hpp"
 
 namespace mainstay::integration {
 
@@ -30,27 +27,20 @@ void convert_by_schema(const Value& schema, Value& value) {
 
 // A ledger's entry states each dimension once, or for each of its two sides. The schema applies to
 // its field `data`.
-void convert_entry(const Value& ledger, const Value& schema, Value& entry) {
+void convert_entry(const record::LedgerDeclaration& ledger, const Value& schema, Value& entry) {
   for (Value* part : {&entry, entry.find("from"), entry.find("to")})
-    for (const Value& dimension : items_at(ledger, "dimensions"))
-      if (part != nullptr) integer_to_text(part->find(dimension.text()));
+    for (const std::string& dimension : ledger.dimensions)
+      if (part != nullptr) integer_to_text(part->find(dimension));
   if (Value* data = entry.find("data")) convert_by_schema(schema, *data);
 }
 
 }  // namespace
 
 void write_ids_as_text(MappedRecord& record) {
-  static const auto declarations = [] {
-    std::map<std::string, Value> all;
-    for (const DeclaredCollection& one : canonical_collections())
-      all.emplace(one.name, json::parse(one.declaration).value());
-    return all;
-  }();
-  const auto found = declarations.find(record.collection);
-  if (found == declarations.end()) return;
-  const Value& schema = *found->second.find("schema");
-  if (const Value* ledger = found->second.find("ledger"))
-    return convert_entry(*ledger, schema, record.value);
+  const record::Declaration* declaration = canonical_declaration(record.collection);
+  if (declaration == nullptr) return;
+  const Value& schema = declaration->schema->source();
+  if (declaration->ledger) return convert_entry(*declaration->ledger, schema, record.value);
   convert_by_schema(schema, record.value);
   convert_by_schema(schema, record.initial);
 }

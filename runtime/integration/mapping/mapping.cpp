@@ -297,6 +297,13 @@ class Compiled final : public Mapping {
   bool expects_instruction() const { return content_.expects_instruction; }
 
   Result<Mapped> apply(const Value& document, const MapContext& context) const override {
+    // An instruction (a record plus related data) offers most values in several forms, such as a
+    // quantity in several units. A mapping reads only one form, so unread values are not reported.
+    return evaluate(document, context, !content_.expects_instruction);
+  }
+
+  Result<Mapped> evaluate(const Value& document, const MapContext& context,
+                          bool lists_unmapped) const {
     Budget budget;
     const Scope scope{document, context, budget, &document};
     if (content_.when) {
@@ -313,9 +320,7 @@ class Compiled final : public Mapping {
     if (content_.trace) {
       TRY_ASSIGN(mapped.trace, text(*content_.trace, scope, true));
     }
-    // An instruction (a record plus related data) offers most values in several forms, such as a
-    // quantity in several units. A mapping reads only one form, so unread values are not reported.
-    if (!content_.expects_instruction) {
+    if (lists_unmapped) {
       Coverage coverage = covered(document);
       mapped.unmapped = rules::unread_in(document, content_.drop, coverage);
     }
@@ -331,7 +336,6 @@ class Compiled final : public Mapping {
     return distinct(content_.effects, &Output::type);
   }
 
-  // Returns whether the mapping's "drop" list covers this field, which is given as pointer steps.
   // Identifies the records that a document would write, without computing their values. It
   // evaluates only the trace ID and each record's key and sequence (version order). If any key
   // cannot be evaluated, the result has no records.
@@ -523,6 +527,13 @@ std::unordered_map<const Value*, char> decimal_points_of(const Mapping& mapping,
   if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
     compiled->covered(document, std::move(coverage));
   return points;
+}
+
+Result<Mapped> records_from(const Mapping& mapping, const Value& document,
+                            const MapContext& context) {
+  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
+  return compiled == nullptr ? mapping.apply(document, context)
+                             : compiled->evaluate(document, context, false);
 }
 
 Mapped names_in(const Mapping& mapping, const Value& document, const MapContext& context) {

@@ -20,7 +20,14 @@ std::function<bool(const json::Value&)> values_read_by(const Mapping& mapping,
 void note_paths(const Mapping& mapping, const json::Value& document,
                 std::map<std::string, bool>& found);
 
-// Returns the decimal mark that $decimal expects in each value of `document` that it reads.
+// Works like Mapping::apply(), but saves the time that the search for unmapped fields takes.
+Result<Mapped> records_from(const Mapping& mapping, const json::Value& document,
+                            const MapContext& context);
+
+// Returns the decimal mark that $decimal expects in each value of `document` that it reads. A value
+// that $cell reads as a number has the mark `wants_number`, because only a JSON number tells that
+// rule that the cell is no text.
+inline constexpr char wants_number = '#';
 std::unordered_map<const json::Value*, char> decimal_points_of(const Mapping& mapping,
                                                                const json::Value& document);
 

@@ -1,6 +1,7 @@
 #include "runtime/integration/text/damage.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 
 #include "runtime/base/ascii.hpp"
@@ -74,54 +75,7 @@ bool has_lookalike(std::string_view code) {
   return has_wide_sign && !has_wide_script;
 }
 
-enum class LineBytes : std::uint8_t { ascii, utf8, chance, invalid };
-
-// Classifies a line's encoding. Valid UTF-8 counts as intended if it contains a character of three
-// or more bytes, a Western European character, a letter that continues a word, or a Greek letter
-// that engineers use as a symbol. Any other non-ASCII line counts as valid by chance.
-LineBytes bytes_of_line(std::string_view line) {
-  LineBytes kind = LineBytes::ascii;
-  std::uint32_t before = 0;
-  for (std::size_t at = 0; at < line.size();) {
-    const CodePoint point = code_point_at(line, at);
-    if (point.bytes == 0) return LineBytes::invalid;
-    // A character continues a word if it follows a lowercase ASCII letter, or a character from the
-    // same block of 128 code points, which roughly means the same alphabet.
-    const bool continues_word = before >> 7 == point.value >> 7 || (before >= 'a' && before <= 'z');
-    const bool is_symbol = std::u32string_view{U"ΔΦΩμφ"}.find(point.value) != line.npos;
-    if (point.bytes > 1 && kind != LineBytes::utf8)
-      kind = point.bytes > 2 || point.value < 0x180 || continues_word || is_symbol
-                 ? LineBytes::utf8
-                 : LineBytes::chance;
-    before = point.value;
-    at += point.bytes;
-  }
-  return kind;
-}
-
 }  // namespace
-
-ChanceUtf8 chance_utf8_in(std::string_view bytes) {
-  // A byte-order mark (of UTF-8 or GB18030) or the zero bytes of UTF-16 identify the encoding with
-  // certainty.
-  if (bytes.starts_with("\xEF\xBB\xBF") || bytes.starts_with("\x84\x31\x95\x33") ||
-      bytes.find('\0') != bytes.npos)
-    return {};
-  ChanceUtf8 found;
-  std::size_t sure = 0, doubtful = 0;
-  for (std::uint64_t line = 1; !bytes.empty(); ++line) {
-    const std::size_t end = std::min(bytes.find('\n'), bytes.size() - 1) + 1;
-    const LineBytes kind = bytes_of_line(bytes.substr(0, end));
-    if (kind == LineBytes::utf8) ++sure;
-    if (kind == LineBytes::chance && ++doubtful == 1) found.line = line;
-    if (kind == LineBytes::invalid && found.invalid_line == 0) found.invalid_line = line;
-    bytes.remove_prefix(end);
-  }
-  // `sure` counts the lines that look like intended UTF-8, and `doubtful` those that seem valid
-  // only by chance. A text without invalid lines is reported only if `sure` is 0. Any other text is
-  // reported if `doubtful` exceeds `sure`.
-  return (found.invalid_line == 0 ? sure == 0 : doubtful > sure) ? found : ChanceUtf8{};
-}
 
 std::string_view damage_of(std::string_view cell) {
   if (has_invisible_part(cell)) return "has an outer space or an invisible character";

@@ -2,7 +2,6 @@
 // functions do no I/O.
 #pragma once
 
-#include <cstdint>
 #include <string_view>
 
 namespace mainstay::text {
@@ -13,15 +12,6 @@ std::string_view damage_of(std::string_view cell);
 // Works like damage_of(), for a code such as an item number. It also reports characters that are
 // harmless in prose but make two identical-looking codes differ.
 std::string_view damage_of_code(std::string_view code);
-
-// The result of a search for text that is valid UTF-8 only by chance. Some words in encodings such
-// as GBK are also valid UTF-8, and then decode to unrelated letters.
-struct ChanceUtf8 {
-  // The first such line, counted from 1. It is 0 if the text seems to be real UTF-8.
-  std::uint64_t line = 0;
-  std::uint64_t invalid_line = 0;  // The first line that is not UTF-8 at all, or 0.
-};
-ChanceUtf8 chance_utf8_in(std::string_view bytes);
 
 // Returns true if the text contains a combining accent, a kana voicing mark, or a combining Hangul
 // vowel or final consonant.

@@ -128,7 +128,6 @@ Result<Document> Documents::take_value() {
   const std::string location = "line " + std::to_string(document.line);
   if (form_ != Form::lines && !depth.is_outside())
     return fail(Errc::invalid_argument, location + " starts a JSON value that is not closed");
-  document.fault = source_.wrong_between(document.line, line_);
   if (too_long)
     document.fault = location + " contains a value larger than " +
                      std::to_string(bytes_max_ / 1024 / 1024) + " MiB";

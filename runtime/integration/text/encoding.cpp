@@ -1,7 +1,8 @@
 #include "runtime/integration/text/encoding.hpp"
 
+#include "runtime/base/converter.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/text/converter.hpp"
+#include "runtime/integration/text/charset.hpp"
 
 namespace mainstay::text {
 

@@ -100,11 +100,7 @@ bool is_signature_label(std::string_view label) {
 // Parses the field as a number twice, with a decimal point and with a decimal comma. Returns
 // nullopt if the field is not an amount.
 std::optional<std::array<double, 2>> amount_in(std::string_view field) {
-  const std::size_t digit = field.find_first_of("0123456789");
-  if (digit == field.npos ||
-      field.find_first_not_of("0123456789 .,'+-()%$€£¥\u00a0\u202f") != field.npos ||
-      field.find('-', digit) < field.size() - 1)
-    return std::nullopt;
+  if (!is_amount(field)) return std::nullopt;
   std::array<double, 2> values{};
   for (std::size_t i = 0; i < values.size(); ++i) {
     std::string number = field.find_first_of("-(") == field.npos ? "" : "-";

@@ -53,8 +53,7 @@ class RowScanner {
 
  private:
   std::size_t after_spaces(std::size_t at) const {
-    if (form_.keep_spaces) return at;
-    return std::min(text_.find_first_not_of(' ', at), text_.size());
+    return std::min(text_.find_first_not_of(blanks_, at), text_.size());
   }
 
   // take_plain() and take_quoted() each consume one field. They return false if more text is needed
@@ -65,7 +64,10 @@ class RowScanner {
     if (end == nowhere && !ended_) return false;
     at_ = std::min(end, text_.size());
     std::string_view field = text_.substr(std::min(begin, at_), at_ - std::min(begin, at_));
-    if (!form_.keep_spaces) field = field.substr(0, field.find_last_not_of(' ') + 1);
+    field = field.substr(0, field.find_last_not_of(blanks_) + 1);
+    // Exports write ="007" so that a spreadsheet shows the text 007.
+    if (form_.quote == '"' && field.starts_with("=\"") && field.find('"', 2) == field.size() - 1)
+      field = field.substr(2, field.size() - 3);
     row_.fields.emplace_back(field);
     return true;
   }
@@ -117,6 +119,8 @@ class RowScanner {
   const std::string_view text_;
   const bool ended_;
   const RowForm& form_;
+  // The characters that are dropped around a field. Exports add a tab to keep a number as text.
+  const std::string_view blanks_ = form_.keep_spaces ? "" : form_.separator == '\t' ? " " : " \t";
   std::size_t at_ = 0;
   bool is_closed_ = false;  // True if the last quoted field has its closing quote.
   bool is_too_wide_ = false;

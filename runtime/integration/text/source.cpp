@@ -1,30 +1,14 @@
 #include "runtime/integration/text/source.hpp"
 
-#include <memory>
+#include <utility>
 
 namespace mainstay::text {
 
-namespace {
-
-constexpr std::size_t piece_bytes = 256 * 1024;
-
-}  // namespace
-
-Source Source::of(std::istream& stream, EncodingHints hints) {
-  const auto read = [&stream]() -> Result<std::string> {
-    std::string piece(piece_bytes, '\0');
-    stream.read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    piece.resize(static_cast<std::size_t>(stream.gcount()));
-    if (stream.bad()) return fail(Errc::io_error, "cannot read the input");
-    return piece;
-  };
-  return Source{read, std::move(hints)};
-}
-
 Source Source::of(std::string bytes, EncodingHints hints) {
-  const auto left = std::make_shared<std::string>(std::move(bytes));
-  return Source{[left]() -> Result<std::string> { return std::exchange(*left, {}); },
-                std::move(hints)};
+  auto read = [left = std::move(bytes)]() mutable -> Result<std::string> {
+    return std::exchange(left, {});
+  };
+  return Source{std::move(read), std::move(hints)};
 }
 
 Result<bool> Source::more(std::string& out) {

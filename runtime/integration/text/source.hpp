@@ -1,11 +1,10 @@
-// Reads bytes in pieces from a stream, a string or a callback, and decodes them to UTF-8. The
+// Reads bytes in pieces from a string or a callback, and decodes them to UTF-8. The
 // readers for tables and for JSON documents take their input from a Source. Memory use is
 // proportional to one piece.
 #pragma once
 
 #include <cstdint>
 #include <functional>
-#include <istream>
 #include <string>
 
 #include "runtime/integration/text/decoder.hpp"
@@ -17,22 +16,12 @@ class Source {
   using Read = std::function<Result<std::string>()>;  // Returns the next bytes, or "" at the end.
 
   explicit Source(Read read, EncodingHints hints = {})
-      : read_{std::move(read)}, decoder_{std::move(hints), Decoder::Wrong::is_reported} {}
-  // `stream` must outlive the Source.
-  static Source of(std::istream& stream, EncodingHints hints = {});
+      : read_{std::move(read)}, decoder_{std::move(hints)} {}
   static Source of(std::string bytes, EncodingHints hints = {});
 
   // Appends the next piece of text to `out`. Returns false if no text is left. Read errors are
-  // passed on, and an unknown encoding causes `invalid_argument`.
+  // passed on, and an unknown encoding or an invalid byte causes `invalid_argument`.
   Result<bool> more(std::string& out);
-  // Invalid bytes are replaced with U+FFFD. This method returns the first such error in the lines
-  // `first` to `last`, counted from 1, or "" if there is none. It discards the errors of earlier
-  // lines.
-  std::string wrong_between(std::uint64_t first, std::uint64_t last) {
-    return decoder_.wrong_between(first, last);
-  }
-
-  const std::string& encoding() const { return decoder_.encoding(); }
   std::uint64_t bytes() const { return bytes_; }  // Returns the number of bytes read so far.
 
  private:

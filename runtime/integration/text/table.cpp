@@ -147,20 +147,21 @@ Result<void> Table::detect_layout() {
                    std::count(text_.begin(), text_.end(), '\r') <
                4);
   const std::size_t first_end = std::min(text_.find_first_of("\r\n"), text_.size());
-  if (const char declared = separator_line(std::string_view{text_}.substr(0, first_end));
-      declared != '\0') {
+  const char declared = separator_line(std::string_view{text_}.substr(0, first_end));
+  if (declared != '\0') {
     if (form_.separator == '\0') form_.separator = declared;
     at_ = first_end + (text_.substr(first_end, 2) == "\r\n" ? 2 : 1);
     at_ = std::min(at_, text_.size());
     ++line_;
   }
   auto detected = shape_of(std::string_view{text_}.substr(at_), ended_, line_, form_);
-  // Invalid bytes in the title or header lines make the whole table unusable. If no header is
-  // found, they are the likely cause, because they garble the column names.
-  if (!detected || detected->header_line != 0) {
-    const std::uint64_t lines = detected ? detected->lines : table_rows_sampled;
-    const std::string wrong = source_.wrong_between(line_, line_ + lines - 1);
-    if (!wrong.empty()) return fail(Errc::invalid_argument, wrong);
+  // If the given separator yields no table, the file may come from a spreadsheet with other
+  // settings.
+  if (form_.separator != declared && (!detected || detected->columns.size() < 2)) {
+    TableForm other = form_;
+    other.separator = declared;
+    auto found = shape_of(std::string_view{text_}.substr(at_), ended_, line_, other);
+    if (found && found->columns.size() > 1) detected = std::move(found);
   }
   TRY_ASSIGN(Shape shape, std::move(detected));
   if (form_.keep_text)
@@ -214,9 +215,6 @@ Result<std::optional<TableRow>> Table::read() {
     TableRow row{line_, std::move(found->fields), {}, {}};
     if (form_.keep_text) row.text = without_line_end(left.substr(0, found->end));
     if (!found->fault.empty()) row.fault = at_line(line_) + found->fault;
-    const std::string wrong =
-        source_.wrong_between(line_, line_ + std::max<std::uint64_t>(found->lines, 1) - 1);
-    if (!wrong.empty()) row.fault = wrong;
     if (row.fault.empty() && !is_empty(row.fields))
       row.fault = fault_of(row, left.substr(0, found->end));
     at_ += found->end;
@@ -246,11 +244,7 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
            std::to_string(width);
   if (text.find(form_.quote) != std::string_view::npos)
     for (std::size_t i = 0; i < width; ++i)
-      if (encloses_rows(row.fields, i, form_.separator))
-        row.doubt = at_line(row.line) +
-                    "starts a quoted field that looks like several rows, but it is read as one "
-                    "value. If the quote is part of a value, enclose that value in quotes and "
-                    "write the quote twice";
+      if (encloses_rows(row.fields, i, form_.separator)) row.may_enclose_rows = true;
   // If only one column has no name, it is read under the name "". If several have none, a value in
   // any of them makes the row invalid, unless the value may be ignored as a note.
   const auto nameless = std::count(form_.columns.begin(), form_.columns.end(), std::string{});
@@ -351,26 +345,24 @@ bool is_totals_label(std::string_view field) {
 }
 
 bool is_totals_row(const std::vector<std::string>& fields, std::size_t label) {
-  if (label >= fields.size() || !is_totals_label(fields[label])) return false;
-  std::size_t gaps = 0, numbers = 0, texts = 0;
+  if (!is_totals_label(fields[label])) return false;
+  std::size_t gaps = 0, amounts = 0;
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (i == label) continue;
-    const bool has_digit = std::any_of(fields[i].begin(), fields[i].end(), is_digit);
-    ++(fields[i].empty() ? gaps : has_digit ? numbers : texts);
+    const std::string& field = fields[i];
+    gaps += field.empty();
+    if (i == label || field.empty()) continue;
+    if (std::ranges::none_of(field, is_digit)) return false;
+    amounts += is_amount(field);
   }
-  return gaps != 0 && numbers != 0 && texts == 0;
+  // Without a gap, a date, time or code makes the row a record.
+  return gaps + 1 < fields.size() && (gaps != 0 || amounts + 1 == fields.size());
 }
 
-bool is_full_totals_row(const std::vector<std::string>& fields) {
-  // Accepts a formatted number, but not a date, time or code.
-  const auto is_amount = [](const std::string& field) {
-    const std::size_t minus = field.find('-', field.find_first_of("0123456789"));
-    return std::any_of(field.begin(), field.end(), is_digit) &&
-           field.find_first_not_of("0123456789 .,'+-()%$€£¥\u00a0\u202f") == std::string::npos &&
-           (minus == std::string::npos || minus + 1 == field.size());
-  };
-  return fields.size() > 1 && is_totals_label(fields.front()) &&
-         std::all_of(fields.begin() + 1, fields.end(), is_amount);
+bool is_amount(std::string_view field) {
+  const std::size_t digit = field.find_first_of("0123456789");
+  return digit != field.npos &&
+         field.find_first_not_of("0123456789 .,'+-()%$€£¥\u00a0\u202f") == field.npos &&
+         field.find('-', digit) >= field.size() - 1;
 }
 
 std::string as_text_cell(std::string text) {
@@ -379,6 +371,14 @@ std::string as_text_cell(std::string text) {
   if (!text.empty() && (is_letter(text.front()) ? is_converted_word(text) : !is_short_number(text)))
     text.insert(0, 1, '\'');
   return text;
+}
+
+bool is_formula(std::string_view cell) {
+  cell = trimmed(cell, " \t\r\n");
+  if (cell.starts_with('-'))
+    return cell.find_first_not_of("0123456789.,", 1) != cell.npos && !json::is_number(cell);
+  constexpr std::array signs{"=", "+", "@", "＝", "＋", "－", "＠"};
+  return std::ranges::any_of(signs, [cell](const char* sign) { return cell.starts_with(sign); });
 }
 
 std::string of_text_cell(std::string cell) {
@@ -395,7 +395,7 @@ std::string table_line(const std::vector<std::string>& fields, char separator, s
     if (i != 0) line += separator;
     // A single empty field is quoted, because readers skip an empty line.
     const bool is_plain = field.find_first_of(special) == std::string::npos &&
-                          !field.starts_with(' ') && !field.ends_with(' ') &&
+                          trimmed(field, " \t").size() == field.size() &&
                           !(field.empty() && fields.size() == 1);
     if (quote == '\0' || is_plain) {
       line += field;

@@ -20,8 +20,10 @@ namespace mainstay::text {
 
 // The options for reading a table.
 struct TableForm {
-  char separator = '\0';  // The default '\0' detects a comma, semicolon, tab or '|'.
-  char quote = '"';       // '\0' disables quoting.
+  // The default '\0' detects a comma, semicolon, tab or '|'. A separator that yields no table with
+  // several columns is replaced by a detected one that does.
+  char separator = '\0';
+  char quote = '"';  // '\0' disables quoting.
   // The header's line number, counted from 1. The default 0 detects it.
   std::uint64_t header_line = 0;
   // The column names for a file that has no header. If this is set, every row is data.
@@ -30,7 +32,7 @@ struct TableForm {
   // first row that has all of them, and the separator must produce that row.
   std::vector<std::string> required = {};
   bool fill_short = false;   // If true, a row with too few fields is padded with empty fields.
-  bool keep_spaces = false;  // If true, spaces around unquoted fields are kept.
+  bool keep_spaces = false;  // If true, spaces and tabs around unquoted fields are kept.
   bool keep_text = false;    // If true, each row's original text is returned too.
   // The columns that a sheet probably has. The row that contains the most of them is the header.
   std::vector<std::string> expected = {};
@@ -44,7 +46,6 @@ struct TableForm {
 
 // Describes how a sheet displays a number.
 struct NumberDisplay {
-  std::uint8_t places = UINT8_MAX;  // The maximum number of decimal places.
   bool has_label = false;  // True if the format adds text, such as "SN", that the field lacks.
   // The stored digits, if the format turns them into a code such as 012-345.
   std::string unmasked = {};
@@ -75,9 +76,9 @@ struct TableRow {
   std::vector<std::size_t> dates = {}, hidden_times = {};
   // The display format of each field. It is set only for a sheet.
   std::vector<NumberDisplay> displays = {};
-  std::size_t surplus = 0;  // The number of empty fields after the last column.
-  bool is_hidden = false;   // True for a hidden row of a sheet.
-  std::string doubt = {};   // A warning if a stray quote may enclose other rows.
+  std::size_t surplus = 0;        // The number of empty fields after the last column.
+  bool is_hidden = false;         // True for a hidden row of a sheet.
+  bool may_enclose_rows = false;  // True if a stray quote may enclose other rows.
 };
 
 // A cell of a sheet that is not empty.
@@ -184,11 +185,10 @@ bool is_cut_number(std::string_view field);
 // Returns true if the field is a label such as "Total:" or "合计".
 bool is_totals_label(std::string_view field);
 // Returns true if the row is a row of totals. The field at `label` must be a totals label, and the
-// other fields must be a mix of numbers and empty fields.
+// other fields must be amounts, or a mix of numbers and empty fields.
 bool is_totals_row(const std::vector<std::string>& fields, std::size_t label);
-// Returns true for a row of totals without empty fields, such as "Total,6". It consists of a label
-// followed only by amounts.
-bool is_full_totals_row(const std::vector<std::string>& fields);
+// Returns true for a formatted number such as "-1.200,50 €", but not for a date, time or code.
+bool is_amount(std::string_view field);
 
 // as_text_cell() adds a leading apostrophe to a text that a spreadsheet would otherwise change.
 // Spreadsheets evaluate a text that begins with a sign, and convert a text that begins with a digit
@@ -196,10 +196,12 @@ bool is_full_totals_row(const std::vector<std::string>& fields);
 // of_text_cell() reverses this.
 std::string as_text_cell(std::string text);
 std::string of_text_cell(std::string cell);
+// Returns true for the text cells that a spreadsheet would run. A negative number is not a formula.
+bool is_formula(std::string_view cell);
 
 // Formats one row as CSV, followed by `end`. A field is quoted if it contains the separator, a
-// quote or a line break, or if it has leading or trailing spaces. If `quote` is '\0', no field is
-// quoted.
+// quote or a line break, or if it has leading or trailing spaces or tabs. If `quote` is '\0', no
+// field is quoted.
 std::string table_line(const std::vector<std::string>& fields, char separator = ',',
                        std::string_view end = "\r\n", char quote = '"');
 

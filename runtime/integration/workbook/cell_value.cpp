@@ -98,19 +98,6 @@ struct FormatSection {
     return symbols.find_first_not_of("0-/ ()") == symbols.npos &&
            std::ranges::count(std::string_view{mask}.substr(0, end), '\0') > 1;
   }
-
-  // Describes how the format displays a number. A scaled number shows other decimal places than it
-  // has. A percent sign scales it, and so does a comma without a following digit.
-  text::NumberDisplay number_display() const {
-    if (has("%") || has_false_point() || symbols.find(",.") != symbols.npos ||
-        symbols.find(',', symbols.find_last_of("0#?")) != symbols.npos)
-      return {};
-    // Scientific notation, fractions and text formats have no fixed number of decimal places.
-    if (has("e/@")) return {};
-    const auto places = std::count_if(std::ranges::find(symbols, '.'), symbols.end(),
-                                      [](char c) { return c == '0' || c == '#' || c == '?'; });
-    return {static_cast<std::uint8_t>(std::min<std::ptrdiff_t>(places, UINT8_MAX))};
-  }
 };
 
 // Formats the number without an exponent, rounded to 15 digits as a spreadsheet shows it. For
@@ -268,7 +255,6 @@ NumberFormat NumberFormat::of_code(std::string_view code) {
   }
   if (section.has("0#?@")) {
     if (section.is_code()) format = {Kind::digits, false, std::string{trimmed(section.mask)}};
-    format.display = section.number_display();
     format.display.has_label = section.has_label();
     format.labels_text = section.has_label() && section.has("@");
     return format;
@@ -290,9 +276,6 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
-  // IDs 1, 3, 37 and 38 are numbers without decimal places. IDs 2, 4, 39 and 40 have two.
-  if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
-  if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};
   if (in(34, 35) || in(52, 53) || in(55, 56)) return {Kind::date_or_time};
   if (in(14, 17) || in(27, 31) || id == 36 || in(50, 58) || in(71, 74) || id == 81)
     return {Kind::date};

@@ -33,7 +33,7 @@ struct NumberFormat {
   bool has_milliseconds = false;
   // For the kind `digits`, the format's literal text, with a zero byte in place of each digit.
   std::string mask = {};
-  // The decimal places, scaling and label with which a spreadsheet shows the number.
+  // The label with which a spreadsheet shows the number.
   text::NumberDisplay display = {};
   bool labels_text = false;  // True if the format adds a label to text, as "SN"@ does.
 

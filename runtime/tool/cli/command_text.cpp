@@ -59,7 +59,7 @@ constexpr ValueName value_names[] = {
     {"DIMENSIONS", "--by"},
     {"DIRECTORY", "--data --keep --packages --scratch"},
     {"DURATION", "--deadline --interval --max-age --wait --wait-max --watch"},
-    {"FILE", "--ca --config --definition --identity --out --output --token-file"},
+    {"FILE", "--ca --column-table --config --definition --identity --out --output --token-file"},
     {"FILE", "--s3-ca --s3-credentials --sftp-key --sftp-known-hosts"},
     {"FILE", "--peer-ca --peer-token-file --plan-file --region-ca --region-token-file"},
     {"ID", "--cluster --history --trace"},

@@ -65,6 +65,7 @@ constexpr Example examples[] = {
     {"import", "parts parts.csv --key sku --as-json quantity"},
     {"import", "parts stock.xlsx --sheet Parts --key sku"},
     {"import", "prices prices.csv --key item,supplier --merge"},
+    {"import", "items items.xlsx --column-table items.toml"},
     {"import", "parts parts.ndjson --dry-run"},
     {"export", "parts parts.ndjson"},
     {"export", "parts parts.csv --key sku --spreadsheet"},

@@ -6,6 +6,8 @@
 //   4. The mappings accept the sample file, if one is given.
 //   5. The exports are previewed on the cluster's records.
 //
+// If a column table still lacks required fields, steps 3 and 4 only list the unused columns.
+//
 // A mapping converts incoming messages to records. An export converts records to outbound
 // operations. daemon::OneAdapter is the parsed definition, and a TriedMessage is one message with
 // its decoded documents or its decoding error.
@@ -16,7 +18,9 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/way_down.hpp"
@@ -34,7 +38,7 @@ constexpr std::size_t shown_messages_max = 3;
 constexpr std::size_t fetched_messages_max = 20;
 
 struct AdapterCheckOptions {
-  std::string file, sample, type;
+  std::string file, sample, type, mapping;
 };
 
 // The result of one check. The value of the worst result is the command's exit code.
@@ -58,8 +62,9 @@ class AdapterCheck {
   void check_exports();
   // Names the settings that the definition lacks, but that only some events need.
   void list_event_settings();
-  // Prints the report, and returns the exit code of the worst result.
-  int finish() const;
+  // Prints the report, and returns the exit code of the worst result. `undeclared` holds the lines
+  // that the definition lacks, or is "".
+  int finish(const std::string& undeclared) const;
 
  private:
   // Adds one result to the report. `shown` holds examples to print below it.
@@ -68,6 +73,12 @@ class AdapterCheck {
   // Adds a result for each checked table. A table with a problem gets the result `if_wrong`.
   void add_tables(const Result<std::vector<integration::SetupCheck>>& checks, CheckResult if_wrong);
   void add_messages(const std::string& subject, const std::vector<daemon::TriedMessage>& messages);
+  // If the mapping comes from a column table, lists the columns of the `type` that it does not use,
+  // and the fields that it lacks. Returns false if it lacks any.
+  bool add_columns(const integration::Mapping& mapping, const std::string& type,
+                   const std::vector<daemon::TriedMessage>& messages);
+  Result<void> check_list(const integration::ReconcileDefinition& reconcile,
+                          const std::string& name, const std::string& content);
 
   Run& run_;
   const daemon::OneAdapter& from_;
@@ -150,6 +161,41 @@ void AdapterCheck::check_tables() {
         fmt::format("its {} was not checked, because that would run it", part.name));
 }
 
+// Adds the names of the columns of a document, and of its rows, to `header`.
+void add_column_names(const json::Value& document, const std::string& rows,
+                      std::vector<std::string>& header) {
+  if (!document.is(json::Type::object)) return;
+  for (const auto& [name, cell] : document.members()) {
+    if (name == rows && cell.is(json::Type::array)) {
+      for (const json::Value& row : cell.items()) add_column_names(row, "", header);
+    } else if (!std::ranges::contains(header, name)) {
+      header.push_back(name);
+    }
+  }
+}
+
+bool AdapterCheck::add_columns(const integration::Mapping& mapping, const std::string& type,
+                               const std::vector<daemon::TriedMessage>& messages) {
+  const auto defined =
+      std::ranges::find(definition_.tables, mapping.name(), &integration::DefinedTable::name);
+  if (defined == definition_.tables.end()) return true;
+  const std::string rows = defined->table.rows.empty() ? "rows" : defined->table.rows;
+  std::vector<std::string> header;
+  for (const daemon::TriedMessage& message : messages)
+    if (message.type == type && message.documents)
+      for (const json::Value& document : *message.documents)
+        add_column_names(document, rows, header);
+  if (header.empty()) return true;
+  if (const auto unused = integration::unused_columns(defined->table, header); !unused.empty())
+    add(CheckResult::ok, "columns of " + type,
+        fmt::format("not used: {}", fmt::join(unused, ", ")));
+  const std::vector<std::string>& missing = defined->compiled.missing;
+  if (!missing.empty())
+    add(CheckResult::error, "columns of " + type,
+        fmt::format("still missing: {}", fmt::join(missing, ", ")));
+  return missing.empty();
+}
+
 // Maps the messages, and reports the results with a few examples. It also warns about fields that a
 // mapping reads but that none of the messages has.
 void AdapterCheck::add_messages(const std::string& subject,
@@ -158,6 +204,10 @@ void AdapterCheck::add_messages(const std::string& subject,
   std::vector<std::string> shown;
   std::size_t accepted = 0, rejected = 0;
   const auto& types = definition_.source->types;
+  bool is_complete = true;
+  for (const auto& [type, mapping] : types)
+    if (!add_columns(*mapping, type, messages)) is_complete = false;
+  if (!is_complete) return;
   for (const daemon::TriedMessage& message : messages) {
     // The default result is a rejection, which applies if the message's type has no mapping.
     ShownMessage one{"message " + message.id + ": " +
@@ -203,12 +253,38 @@ void AdapterCheck::check_waiting_messages() {
   }
 }
 
+// Tries the mapping of a reconciliation on a file such as a stock list.
+Result<void> AdapterCheck::check_list(const integration::ReconcileDefinition& reconcile,
+                                      const std::string& name, const std::string& content) {
+  TRY_ASSIGN(const auto rows, daemon::try_file(from_, reconcile.mapping->name(), name, content));
+  if (!add_columns(*reconcile.mapping, reconcile.kind, rows)) return {};
+  std::vector<std::string> shown;
+  std::size_t rejected = 0;
+  for (const daemon::TriedMessage& row : rows) {
+    auto mapped =
+        reconcile.mapping->apply(row.documents->front(), {definition_.name, row.id, "", ""});
+    const auto lacks_quantity = [](const integration::MappedRecord& one) {
+      return json::find(one.value, "/quantity") == nullptr;
+    };
+    if (mapped && reconcile.balances && std::ranges::any_of(mapped->records, lacks_quantity))
+      mapped = fail(Errc::invalid_argument, "the row has no quantity");
+    if (!mapped && rejected++ < shown_messages_max)
+      shown.push_back(row.id + ": " + mapped.error().message);
+  }
+  add(rejected == 0 ? CheckResult::ok : CheckResult::error, name,
+      fmt::format("{}, {} rejected", count_text(rows.size(), "row"), rejected), shown);
+  return {};
+}
+
 Result<void> AdapterCheck::check_sample(const AdapterCheckOptions& options) {
+  TRY_ASSIGN(const std::string content, read_sample(run_, options.sample));
+  const std::string name = std::filesystem::path{options.sample}.filename().string();
+  for (const integration::ReconcileDefinition& one : definition_.reconciles)
+    if (one.name == options.type && definition_.capabilities.observed_files.contains(one.kind))
+      return check_list(one, name, content);
   if (!definition_.source)
     return fail(Errc::invalid_argument,
                 "the definition has no [source] table, so it reads no sample");
-  TRY_ASSIGN(const std::string content, read_sample(run_, options.sample));
-  const std::string name = std::filesystem::path{options.sample}.filename().string();
   std::vector<daemon::TriedMessage> messages;
   if (daemon::reads_folder(definition_)) {
     TRY(daemon::read_in_folder(from_, {}, name, content,
@@ -280,29 +356,76 @@ void AdapterCheck::list_event_settings() {
       add(CheckResult::ok, setting.path, "not set, and needed only if " + setting.event);
 }
 
-int AdapterCheck::finish() const {
+// Prints the lines that the definition lacks as they are, so that the user can copy them. They
+// follow the results of the other `checks`, whose text is `lines`.
+int report_missing_declarations(Run& run, const std::string& report, json::Array checks = {},
+                                std::vector<std::string> lines = {}) {
+  checks.push_back(json::Value::object({{"result", text("error")},
+                                        {"subject", text("definition")},
+                                        {"detail", text(report)},
+                                        {"examples", json::Value::array({})}}));
+  lines.push_back("error   definition: " + report);
+  print(run, json::Value::object({{"checks", json::Value::array(std::move(checks))}}),
+        fmt::format("{}", fmt::join(lines, "\n")));
+  return exit_code_of(Errc::invalid_argument);
+}
+
+int AdapterCheck::finish(const std::string& undeclared) const {
+  if (!undeclared.empty()) return report_missing_declarations(run_, undeclared, checks_, lines_);
   print(run_, json::Value::object({{"checks", json::Value::array(checks_)}}),
         fmt::format("{}", fmt::join(lines_, "\n")));
   return static_cast<int>(worst_);
 }
 
-// Prints the lines that the definition lacks as they are, so that the user can copy them.
-int report_missing_declarations(Run& run, const std::string& report) {
-  const json::Value check = json::Value::object({{"result", text("error")},
-                                                 {"subject", text("definition")},
-                                                 {"detail", text(report)},
-                                                 {"examples", json::Value::array({})}});
-  print(run, json::Value::object({{"checks", json::Value::array({check})}}),
-        "error   definition: " + report);
-  return exit_code_of(Errc::invalid_argument);
+// Returns JSON for people to edit. A value that is too long for a line has a line for each part.
+std::string editable_json(const json::Value& value, const std::string& margin = "") {
+  constexpr std::size_t line_bytes_max = 100;
+  std::string compact = json::to_text(value);
+  const bool is_array = value.is(json::Type::array);
+  if (compact.size() <= line_bytes_max || !(is_array || value.is(json::Type::object)))
+    return compact;
+  const std::string inner = margin + "  ";
+  std::vector<std::string> parts;
+  if (is_array) {
+    for (const json::Value& item : value.items()) parts.push_back(editable_json(item, inner));
+  } else {
+    for (const auto& [name, member] : value.members())
+      parts.push_back(json::to_text(text(name)) + ": " + editable_json(member, inner));
+  }
+  const std::string separator = ",\n" + inner;
+  return fmt::format("{}\n{}{}\n{}{}", compact.front(), inner, fmt::join(parts, separator), margin,
+                     compact.back());
+}
+
+Result<int> print_table_mapping(Run& run, const integration::AdapterDefinition& definition,
+                                const std::string& name) {
+  std::vector<std::string> names;
+  for (const integration::DefinedTable& one : definition.tables) {
+    names.push_back(one.name);
+    if (one.name != name) continue;
+    print(run, one.compiled.text, editable_json(one.compiled.text));
+    return 0;
+  }
+  return fail(Errc::invalid_argument,
+              fmt::format("no column table has the name '{}'. The definition has these: {}", name,
+                          names.empty() ? "none" : fmt::to_string(fmt::join(names, ", "))));
 }
 
 Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
   start_logging({LogLevel::error});
   TRY_ASSIGN(const daemon::OneAdapter from, daemon::read_adapter(options.file));
+  if (!options.mapping.empty()) return print_table_mapping(run, from.definition, options.mapping);
   auto made = daemon::make_checked(from.definition, *from.kinds);
-  if (!made && made.error().code == integration::MissingDeclarations::code)
-    return report_missing_declarations(run, made.error().message);
+  std::string undeclared;
+  if (!made && made.error().code == integration::MissingDeclarations::code) {
+    undeclared = made.error().message;
+    if (from.definition.tables.empty()) return report_missing_declarations(run, undeclared);
+    // The user needs to see the external system's columns in order to complete a column table.
+    integration::AdapterDefinition unfinished = from.definition;
+    unfinished.missing = {};
+    made = daemon::make_checked(unfinished, *from.kinds);
+    if (!made) return report_missing_declarations(run, undeclared);
+  }
   TRY_ASSIGN(const auto adapter, std::move(made));
   if (from.definition.source) adapter->take_mappings(from.definition.source->types);
   AdapterCheck check{run, from, *adapter};
@@ -312,9 +435,9 @@ Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
     check.check_waiting_messages();
   }
   if (!options.sample.empty()) TRY(check.check_sample(options));
-  check.check_exports();
+  if (undeclared.empty()) check.check_exports();
   check.list_event_settings();
-  return check.finish();
+  return check.finish(undeclared);
 }
 
 }  // namespace
@@ -332,7 +455,11 @@ void add_adapter_commands(CLI::App& app, Run& run) {
   check->add_option("file", options->file, "Adapter definition (a TOML file).")->required();
   check->add_option("sample", options->sample, "File or message from the external system.");
   check->add_option("--type", options->type,
-                    "Message type of the sample. File and EDI adapters find the type themselves.");
+                    "Message type of the sample, which file and EDI adapters find themselves, or a "
+                    "reconciliation's name.");
+  check->add_option(
+      "--mapping", options->mapping,
+      "Only print the mapping of a column table: `in-TYPE`, `out-TYPE` or `list-NAME`.");
   on(run, check, [&run, options] { return check_adapter(run, *options); });
 }
 

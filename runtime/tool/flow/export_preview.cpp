@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <set>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -138,7 +139,8 @@ void tally_row(const record::Action& action, const integration::Capabilities& ca
   const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
   if (action.collection == integration::hub::letters && preview.letters.count++ == 0)
     preview.letters.first = text_of(row, "id") + ": " + text_of(row, "reason");
-  if (action.collection != integration::hub::effects) return;
+  // An adopted operation stands for what the receiver already has, and is never sent.
+  if (action.collection != integration::hub::effects || json::flag_at(row, "adopted")) return;
   ExportPreview::Tally& tally = preview.operations[text_of(row, "type")];
   if (tally.count++ == 0) tally.first = cell_of(row.find("document"));
   if (const json::Value* document = row.find("document");
@@ -159,6 +161,8 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
     // The exporter looks up the orders and items that a record refers to.
     for (const char* collection : {one.collection.c_str(), "items", "orders", "purchase_orders"})
       TRY(copy.load(collection));
+    if (one.begun_orders != integration::BegunOrders::undeclared)
+      TRY(copy.load(one.collection == "orders" ? "shipments" : "receipts"));
     // keys_since() applies `since`. It is then cleared for the exporter, because the copied records
     // do not have their original write times.
     const auto since = std::exchange(one.since, {});

@@ -10,6 +10,7 @@
 // value `entry`. With --spreadsheet, a text cell that a spreadsheet would convert, such as 007, is
 // protected with a leading apostrophe. An answers::SheetColumn decides that for each column.
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
@@ -21,6 +22,7 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_envelope.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/integration/answers/sheet.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/text/table.hpp"
@@ -95,10 +97,17 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   TRY_ASSIGN(std::ifstream file, sys::open_stream(options.file));
   std::string beginning(byte_order_mark.size(), '\0');
   file.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  const auto table_of = [&file](const text::TableForm& form) {
+  const auto read_line = [&file]() -> Result<std::string> {
+    std::string line;
+    std::getline(file, line);
+    if (file.bad()) return fail(Errc::io_error, "cannot read the input");
+    // An incomplete last line may end within a character.
+    return file.good() ? line + '\n' : well_formed(line);
+  };
+  const auto table_of = [&file, &read_line](const text::TableForm& form) {
     file.clear();
     file.seekg(0);
-    return text::Table::open(text::Source::of(file), form);
+    return text::Table::open(text::Source{read_line}, form);
   };
   text::TableForm form;
   form.separator = ',';
@@ -227,13 +236,20 @@ class Export {
             run_,
             fmt::format("the column '{}' is empty, because no record has such a field", column));
     std::erase_if(typed_, [this](const std::string& column) {
-      const ColumnKind kind = kind_of_column(options_.reimport, column);
-      return kind == ColumnKind::typed || kind == ColumnKind::choice;  // The schema gives the type.
+      using integration::CellType;
+      // The schema gives the type.
+      return std::ranges::contains(
+                 std::array{CellType::number, CellType::integer, CellType::boolean, CellType::json},
+                 type_of_column(options_.reimport, column)) ||
+             !choices_of_column(options_.reimport, column).empty();
     });
     if (!typed_.empty() && !options_.ledger && !options_.file.empty())
       print_notice(
-          run_, fmt::format("CSV has no types. To import this file{}, add --as-json {}",
-                            options_.spreadsheet ? " as new records" : "", fmt::join(typed_, ",")));
+          run_, fmt::format("CSV has no types. To import this file{}, add --as-json {}{}",
+                            options_.spreadsheet ? " as new records" : "", fmt::join(typed_, ","),
+                            needs_decimal_ ? " --decimal point" : ""));
+    else if (needs_decimal_ && !options_.file.empty())
+      print_notice(run_, "to import this file, add --decimal point");
     return count_;
   }
 
@@ -332,6 +348,8 @@ class Export {
                                                                       : field_of(value, column));
     if (options_.spreadsheet && !has_decimals_)
       has_decimals_ = std::ranges::any_of(row, has_decimal_cell);
+    for (std::size_t at = 1; at < row.size() && !needs_decimal_; ++at)
+      needs_decimal_ = has_two_readings(row[at], options_.columns[at - 1]);
     std::string line = options_.line_of(row);
     if (!line.contains('\0')) return line;
     return fail(Errc::invalid_argument,
@@ -339,6 +357,15 @@ class Export {
                             "U+0000, which CSV cannot hold. Export NDJSON, or leave the field out "
                             "with --columns",
                             on_one_line(key)));
+  }
+
+  // Returns true if an import would need --decimal for this cell, because 22.450 may mean 22450.
+  bool has_two_readings(const std::string& cell, const std::string& column) const {
+    if (cell.size() < 5 || cell[cell.size() - 4] != '.') return false;
+    const std::string digits = options_.spreadsheet ? text::of_text_cell(cell) : cell;
+    return (typed_.contains(column) ||
+            integration::is_numeric(type_of_column(options_.reimport, column))) &&
+           json::is_number(digits) && !cells_.read(text(digits), integration::CellType::decimal);
   }
 
   // Returns the CSV cell for one column of a record. A value that is not an object goes into the
@@ -364,6 +391,8 @@ class Export {
   Progress progress_;
   std::uint64_t count_ = 0;
   bool has_decimals_ = false;
+  bool needs_decimal_ = false;  // True if a cell holds a number such as 22.450.
+  integration::CellReader cells_;
   bool chosen_ = false;  // True if the user chose the columns with --columns.
   // The names in `options_.columns`, for fast lookup.
   std::set<std::string> columns_;
@@ -400,7 +429,7 @@ Result<int> export_file(Run& run, ExportOptions options) {
   if (options.file == "-") options.file.clear();
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
   if (const json::Value* declaration = collection.find("declaration")) {
-    options.ledger = text_of(*declaration, "kind") == "ledger";
+    options.ledger = options.reimport.ledger = text_of(*declaration, "kind") == "ledger";
     if (auto parsed = record::parse_declaration(json::to_text(*declaration)))
       options.reimport.declaration = *std::move(parsed);
   }

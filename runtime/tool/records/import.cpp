@@ -14,8 +14,11 @@
 #include <fmt/ranges.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/config/toml.hpp"
 #include "runtime/base/config/values.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/sys/file.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/import_schema.hpp"
@@ -27,7 +30,7 @@ namespace {
 
 struct ImportCommand {
   ImportOptions source;
-  std::string separator;
+  std::string separator, column_table;
   std::string unpacked_max = "1GiB";
   bool restart = false, no_quotes = false;
 };
@@ -38,9 +41,11 @@ int exit_code_after(std::uint64_t refused) {
 
 // Returns the value of ImportPosition::options.
 std::string hash_of_options(const ImportOptions& options) {
+  const bool has_table = !options.column_table.is(json::Type::null);
   return hex_of(
-      xxh3_128(fmt::format("{}\n{}\n{}\n{}\n{}", options.key, options.decimal, options.merge,
-                           options.keep_totals, fmt::join(options.table.expected, "\n"))));
+      xxh3_128(fmt::format("{}\n{}\n{}\n{}\n{}{}", options.key, options.decimal, options.merge,
+                           options.keep_totals, fmt::join(options.table.expected, "\n"),
+                           has_table ? json::to_text(options.column_table) : "")));
 }
 
 // One run of the command. An import that is interrupted and resumed consists of several runs.
@@ -79,7 +84,7 @@ class Import {
   Result<std::optional<Error>> prepare(ImportItem& item, bool was_imported) {
     if (!item.fault.empty()) return std::optional{Error{Errc::invalid_argument, item.fault}};
     const bool needs_date =
-        options_.dates_entries() && !item.posted.empty() && counts_from_posting(item.value);
+        options_.dates_entries && !item.posted.empty() && counts_from_posting(item.value);
     // The ledger itself compares a new line with the entry that has its ID.
     if (!options_.ledger || was_imported || needs_date) TRY(review_.look_up(item));
     if (needs_date) date_copied_entry(item);
@@ -147,13 +152,24 @@ class Import {
       invalid_ += rejection ? 1 : 0;
       const ImportPosition at = checked_position();
       if (rejection)
-        rejections_.reject(item->line, item->key, *rejection);
+        reject(*item, *rejection);
       else if (!run_.plan && !item->is_unchanged)
         TRY(writer_.add(*item, to_text(at, options_.collection), streams_));
       progress_->show(at.items, at.items, run_.world.clock.monotonic());
     }
     progress_->finish(source_.position().items);
     return {};
+  }
+
+  // If two lines contradict each other, nothing shows which is right. The earlier line is therefore
+  // rejected too, unless it came from a pipe and is on its way to the cluster.
+  void reject(const ImportItem& item, const Error& why) {
+    rejections_.reject(item.line, item.key, why);
+    if (why.code != Errc::conflict || streams_) return;
+    if (const std::uint64_t earlier = review_.withdraw(item.key, held_from_); earlier != 0) {
+      rejections_.reject(earlier, item.key, why);
+      ++invalid_;
+    }
   }
 
   ImportPosition checked_position() const {
@@ -166,6 +182,9 @@ class Import {
   Result<int> write_nothing() {
     review_.print_differing();
     const std::uint64_t ready = review_.lines_with(Fate::planned, Fate::written).size();
+    const bool wants_help =
+        options_.column_table.is(json::Type::null) ? ready == 0 && invalid_ != 0 : run_.plan;
+    if (wants_help && !source_.column_help().empty()) print_notice(run_, source_.column_help());
     std::string plan = fmt::format("write {} records into {}", ready, options_.collection);
     if (invalid_ != 0) plan += fmt::format(", and refuse {}", invalid_);
     if (invalid_ != 0 && !options_.keep_going) plan += ", but only with --keep-going";
@@ -282,7 +301,7 @@ class Import {
   const std::uint64_t newest_;
   // The cluster's revision when the import began. An interrupted import keeps its value.
   const std::uint64_t began_ = from_.began == 0 || from_.ended != 0 ? newest_ : from_.began;
-  bool streams_ = !run_.plan && is_import_stream(options_.file);
+  bool streams_ = !run_.plan && is_import_stream(options_.file) && !source_.has_groups();
   std::uint64_t held_from_ = 0;  // The first line of a pipe that waits for the check, or 0.
   ImportReview review_;
   // With --keep-going, every rejected line is named, because the user must import it later.
@@ -330,6 +349,13 @@ Result<int> import_file(Run& run, ImportCommand options) {
   if (options.source.ledger && options.source.merge)
     return fail(Errc::invalid_argument,
                 "--merge cannot be used for a ledger, because its entries never change");
+  options.source.dates_entries =
+      options.source.ledger &&
+      type_of_column(options.source, "data.time") == integration::CellType::time;
+  if (!options.column_table.empty()) {
+    TRY_ASSIGN(const std::string toml, sys::read_text_file(options.column_table, limits::mib));
+    TRY_ASSIGN(options.source.column_table, config::read_table(options.column_table, toml));
+  }
   if (options.no_quotes) options.source.table.quote = '\0';
   options.source.time_column = entry_time_column(collection);
   PositionFile position_file{options.source.file, run.world.environment, options.source.sheet,
@@ -351,7 +377,7 @@ void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& 
   command
       ->add_option("--decimal", source.decimal,
                    "Set the decimal separator (point or comma) for all numbers that are written as "
-                   "text. Default: the separator that the other numbers of the column have.")
+                   "text. Without it, a number with two readings, such as 1.200, is rejected.")
       ->check(CLI::IsMember({"point", "comma"}));
   command->add_flag("--keep-totals", source.keep_totals,
                     "Import rows that look like totals or signature lines as records. By default, "
@@ -361,6 +387,11 @@ void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& 
                    "Import only these table columns, in addition to those of --key and --as-json. "
                    "Separate the names with commas.")
       ->delimiter(',');
+  command
+      ->add_option("--column-table", options->column_table,
+                   "Read a column table from this TOML file. It renames columns, translates units, "
+                   "adds constants, and groups rows into documents with lines.")
+      ->excludes("--key", "--as-json", "--columns");
   command->add_option("--separator", options->separator,
                       "Set the CSV field separator: one character or the word `tab`. Default: "
                       "detected from the file.");

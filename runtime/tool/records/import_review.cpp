@@ -88,7 +88,8 @@ Result<void> ImportReview::add(ImportItem& item) {
   const std::uint64_t content = options_.ledger ? review_hash(item.text) : item.content;
   const bool is_repeated = before.content != 0;
   // Equal entries with an ID from several columns may be two pallets, and not one entry twice.
-  if (is_repeated && (before.content != content || (options_.ledger && item.has_composite_key)))
+  const bool is_pallet = options_.ledger && item.has_composite_key;
+  if (is_repeated && (before.content != content || is_pallet || before.fate == Fate::refused))
     return fail(Errc::conflict,
                 fmt::format("another {}, on line {}. Delete one of them, or name more columns in "
                             "--key, as in --key item,bin",
@@ -110,6 +111,14 @@ Result<void> ImportReview::add(ImportItem& item) {
   return {};
 }
 
+std::uint64_t ImportReview::withdraw(const std::string& key, std::uint64_t first_line) {
+  Known& known = known_[review_hash(key)];
+  const bool waits = known.fate == Fate::planned || known.fate == Fate::unchanged;
+  if (!waits || known.line < first_line) return 0;
+  known.fate = Fate::refused;
+  return known.line;
+}
+
 Result<void> ImportReview::add_zero(ImportItem& item) {
   // An opening is compared with all openings of its position, whatever their IDs.
   if (!options_.declaration.ledger || note_entry(item)) return {};
@@ -128,6 +137,8 @@ void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
   // Of several lines with this key, the earlier run has written only one.
   if (known.fate == Fate::matches) return;
   if (!options_.ledger) known.content = item.content;
+  // An interrupted run may have withdrawn this entry, because a later line contradicts it.
+  if (options_.ledger && ended == 0 && !item.stored) known.content = review_hash(item.text);
   Fate& fate = known.fate = is_equal ? Fate::matches : Fate::differs;
   if (is_equal || options_.ledger) return;
   if (item.stored_revision == 0) fate = Fate::absent;
@@ -215,6 +226,7 @@ bool ImportReview::note_entry(const std::string& id, const json::Value& entry, O
 void ImportReview::note_conflict(std::uint64_t line, const std::string& id, const std::string& why,
                                  Known* known) {
   if (rejections_ == nullptr || line < first_line_) return;
+  if (known != nullptr && known->fate == Fate::refused) return;
   const std::string message =
       id.empty() ? fmt::format("line {}: {}", line, why) : at_import_line(line, id, why);
   rejections_->reject(line, "", {Errc::conflict, message});

@@ -42,6 +42,9 @@ class ImportReview {
   // Records a valid line of this run. A line that repeats an earlier one is marked as unchanged.
   // Fails with `conflict` if an earlier line has the same key and another content.
   Result<void> add(ImportItem& item);
+  // Takes back the valid line with this key, and returns its number. Returns 0 if there is no such
+  // line in this run from `first_line` on.
+  std::uint64_t withdraw(const std::string& key, std::uint64_t first_line);
   // Records a ledger's line with the quantity 0. It posts nothing, but may contradict an entry.
   Result<void> add_zero(ImportItem& item);
   // Records a valid line of an earlier run, which ended at the revision `ended`.
@@ -53,7 +56,7 @@ class ImportReview {
   std::vector<std::uint32_t> lines_with(Fate first, Fate last) const;
   std::uint64_t count(Fate fate) const { return lines_with(fate, fate).size(); }
   std::uint64_t repeated() const { return repeated_; }  // The lines that repeat a key.
-  bool is_refused(const std::string& key) const;  // True if check_ledger() has rejected its line.
+  bool is_refused(const std::string& key) const;        // True after withdraw() or check_ledger().
   // True if some lines may contradict the ledger's entries, so that they must not be written before
   // check_ledger().
   bool needs_ledger_check() const { return !openings_.empty() || !stored_zeros_.empty(); }

@@ -21,6 +21,7 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/violation.hpp"
+#include "runtime/integration/mapping/field_schema.hpp"
 #include "runtime/integration/text/shape.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/entry_wording.hpp"
@@ -79,52 +80,9 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
   }
 }
 
-// Returns true if the JSON schema of a field does not allow a string.
-bool forbids_text(const json::Value& field) {
-  if (!field.is(json::Type::object)) return false;
-  if (const json::Value* type = field.find("type"))
-    return json::to_text(*type).find("string") == std::string::npos;
-  if (std::ranges::any_of(json::items_at(field, "allOf"), forbids_text)) return true;
-  for (const char* choice : {"anyOf", "oneOf"})
-    if (field.find(choice) != nullptr)
-      return std::ranges::all_of(json::items_at(field, choice), forbids_text);
-  return field.find("enum") != nullptr &&
-         std::ranges::none_of(json::items_at(field, "enum"),
-                              [](const json::Value& one) { return one.is(json::Type::string); });
-}
-
-// Splits a path such as "origin.system" at its points. `export --flatten` puts brackets around a
-// name that contains a point.
-std::vector<std::string> steps_of_column(std::string_view path) {
-  std::vector<std::string> steps;
-  while (true) {
-    const std::size_t close = path.starts_with('[') ? path.find(']') : path.npos;
-    const std::size_t end = path.find('.', close == path.npos ? 0 : close);
-    steps.emplace_back(close == path.npos ? path.substr(0, end) : path.substr(1, close - 1));
-    if (end == path.npos) return steps;
-    path.remove_prefix(end + 1);
-  }
-}
-
-// Returns the JSON schema that applies to a column, or null. A local "$ref" is resolved. A ledger's
-// schema describes the field `data`, so it applies only to columns such as "data.time".
-const json::Value* schema_of_column(const ImportOptions& options, const std::string& column) {
-  constexpr std::string_view data = "data.";
-  if (!options.declaration.schema || (options.ledger && !column.starts_with(data))) return nullptr;
-  const json::Value& schema = options.declaration.schema->source();
-  const json::Value* field = &schema;
-  for (const std::string& name :
-       options.ledger ? steps_of_column(column.substr(data.size())) : std::vector{column}) {
-    const json::Value& holder = *field;
-    field = json::find(holder, "/properties" + json::step_to(name));
-    if (field == nullptr && column != options.key && column != "value" &&
-        holder.find("patternProperties") == nullptr)
-      field = holder.find("additionalProperties");
-    if (field != nullptr && text_of(*field, "$ref").starts_with("#/"))
-      field = json::find(schema, text_of(*field, "$ref").substr(1));
-    if (field == nullptr) break;
-  }
-  return field;
+// A header is the name of a record's field, but the path of an entry's field.
+std::vector<std::string> steps_of_column(const ImportOptions& options, const std::string& column) {
+  return options.ledger ? integration::steps_of_field(column) : std::vector{column};
 }
 
 // Returns true if a ledger entry can have this field, or a field with this path.
@@ -172,37 +130,18 @@ bool put_at_path(json::Value& entry, const std::vector<std::string>& steps,
 
 }  // namespace
 
-ColumnKind kind_of_column(const ImportOptions& options, const std::string& column) {
-  if (options.ledger && column == "quantity") return ColumnKind::quantity;
-  if (options.ledger && (column == "from" || column == "to")) return ColumnKind::typed;
-  const json::Value* field = schema_of_column(options, column);
-  if (field == nullptr) return ColumnKind::text;
-  // These are the patterns that the standard collections use for decimal numbers and timestamps.
-  if (text_of(*field, "pattern").ends_with(R"((0|[1-9][0-9]*)(\.[0-9]+)?$)"))
-    return ColumnKind::quantity;
-  if (text_of(*field, "pattern").ends_with(R"(:[0-9]{2}(\.[0-9]{1,9})?Z$)"))
-    return ColumnKind::moment;
-  if (forbids_text(*field)) return ColumnKind::typed;
-  const auto is_text = [](const json::Value& one) { return one.is(json::Type::string); };
-  return !field->is(json::Type::object) ||
-                 std::ranges::all_of(json::items_at(*field, "enum"), is_text)
-             ? ColumnKind::text
-             : ColumnKind::choice;
+integration::CellType type_of_column(const ImportOptions& options, const std::string& column) {
+  if (options.ledger && column == "quantity") return integration::CellType::decimal;
+  if (options.ledger && (column == "from" || column == "to")) return integration::CellType::json;
+  return integration::cell_type_of(options.declaration, steps_of_column(options, column));
 }
 
-json::Value choice_of_cell(const ImportOptions& options, const std::string& column,
-                           const std::string& cell) {
-  const json::Array& choices = json::items_at(*schema_of_column(options, column), "enum");
-  json::Value written = json::Value::string(cell);
-  if (std::ranges::count(choices, written) == 0)
-    for (const json::Value& one : choices)
-      if (json::to_text(one) == cell) return one;
-  return written;
-}
-
-bool is_indexed_column(const ImportOptions& options, const std::string& column) {
-  return std::ranges::count(options.declaration.indexes, json::step_to(column),
-                            &record::IndexDeclaration::pointer) != 0;
+json::Array choices_of_column(const ImportOptions& options, const std::string& column) {
+  const integration::FieldSchema schema{options.declaration};
+  const std::vector<std::string> steps = steps_of_column(options, column);
+  const json::Array& choices = schema.choices_of(steps);
+  const auto texts = std::ranges::count(choices, json::Type::string, &json::Value::type);
+  return texts == 0 || texts == std::ssize(choices) ? json::Array{} : choices;
 }
 
 bool is_dimension_column(const ImportOptions& options, std::string_view column) {
@@ -224,8 +163,9 @@ std::vector<std::string> field_names_of(std::vector<std::string> titles,
 
 json::Value record_of_row(json::Value row, const ImportOptions& options, bool is_table) {
   const record::Schema* schema = options.declaration.schema.get();
-  const json::Value* key =
-      is_indexed_column(options, options.key) ? row.find(options.key) : nullptr;
+  const bool is_indexed = std::ranges::contains(
+      options.declaration.indexes, json::step_to(options.key), &record::IndexDeclaration::pointer);
+  const json::Value* key = is_indexed ? row.find(options.key) : nullptr;
   const auto indexed_key = key == nullptr ? std::nullopt : std::optional{*key};
   if (schema != nullptr)
     fit_to_schema(row, *schema, options, is_table);
@@ -262,7 +202,7 @@ void complete_entry(json::Value& entry, const record::Declaration& declaration) 
   }
   // A field that contradicts another keeps its name, so that the ledger rejects it.
   for (const auto& [path, value] : paths)
-    if (!put_at_path(entry, steps_of_column(path), value)) entry.set(path, value);
+    if (!put_at_path(entry, integration::steps_of_field(path), value)) entry.set(path, value);
   // check({}) returns a violation if the schema rejects null.
   if (declaration.schema && entry.find("data") == nullptr && declaration.schema->check({}))
     entry.set("data", json::Value::object());

@@ -7,14 +7,11 @@
 
 namespace mainstay::tool {
 
-ColumnKind kind_of_column(const ImportOptions& options, const std::string& column);
+// Returns the type that the declaration gives the field which a header names.
+integration::CellType type_of_column(const ImportOptions& options, const std::string& column);
+// Returns the values of the field's `enum` if it lists both text and other values.
+json::Array choices_of_column(const ImportOptions& options, const std::string& column);
 
-// Returns the `enum` value that the cell spells, or else the cell as text. The column's kind must
-// be `choice`.
-json::Value choice_of_cell(const ImportOptions& options, const std::string& column,
-                           const std::string& cell);
-
-bool is_indexed_column(const ImportOptions& options, const std::string& column);
 // Returns true for a dimension of the ledger, such as "item" or "to.location".
 bool is_dimension_column(const ImportOptions& options, std::string_view column);
 

@@ -1,5 +1,6 @@
 // The part of ImportSource that turns the lines of an open file into items. import_open.cpp opens
-// the file, and import_cells.cpp converts the cells of a table.
+// the file, import_cells.cpp converts the cells of a table, and import_mapping.cpp applies a column
+// table.
 //
 // A "line" is one JSON document or table row, even if it spans several lines of the file. Each line
 // is first read as a JSON object, whose text is added to the hash in the import's position. A
@@ -97,30 +98,6 @@ void ImportSource::check_code(const std::string& name, const json::Value& code) 
     note_cell(name, code.text(), std::string{damage} + ". It is imported as written");
 }
 
-// Fails for a row whose values may be in the wrong place. Some programs end every line with a
-// separator, so extra fields count only if their number differs between rows.
-Result<void> ImportSource::check_row_form() {
-  if (!row_.fault.empty() || row_.is_note) return {};
-  if (options_.table.expected.empty() && !(row_.ignored.empty() && row_.ignored_fault.empty()))
-    notes_.add("beside",
-               at_line(row_.line) +
-                   "a note beside the table is ignored. If it is data, name its column and list it "
-                   "in --columns",
-               row_.line);
-  // `doubt` is the table parser's finding that a stray quote may enclose other rows.
-  if (!row_.doubt.empty() && !options_.trusts_quotes)
-    return fail(Errc::invalid_argument,
-                at_line(row_.line) +
-                    "a quoted field looks like several rows. If it is one value, use --quotes. If "
-                    "the file does not quote its fields, use --no-quotes");
-  if (!first_surplus_) first_surplus_ = row_.surplus;
-  if (row_.surplus == first_surplus_) return {};
-  return fail(Errc::invalid_argument,
-              at_line(row_.line) +
-                  "this row and the first differ in their number of fields, so a separator "
-                  "without quotes may have shifted values");
-}
-
 ImportItem ImportSource::begin_item(std::uint64_t line, const std::string& content) {
   ++position_.items;
   position_.lines = line;
@@ -162,7 +139,7 @@ Result<void> ImportSource::take_object(ImportItem& item, json::Value object) {
       item.revision = revision->is(json::Type::object) ? number_at(*revision, "number")
                                                        : number_at(object, "revision");
       item.posted = text_of(object, "time");
-      if (!options_.dates_entries())
+      if (!options_.dates_entries)
         notes_.add("time",
                    at_line(item.line) +
                        "the posting times are not imported, because an entry gets the time at "
@@ -174,6 +151,11 @@ Result<void> ImportSource::take_object(ImportItem& item, json::Value object) {
                      ? entry_of_row(std::move(object), options_, key_fields_, is_table())
                      : record_of_row(std::move(object), options_, is_table());
   }
+  return finish_item(item);
+}
+
+// Checks the item's key and value, and skips an entry with the quantity 0.
+Result<void> ImportSource::finish_item(ImportItem& item) {
   const bool is_entry = options_.ledger && item.value.is(json::Type::object);
   if (is_entry) complete_entry(item.value, options_.declaration);
   if (is_entry && has_zero_quantity(item.value)) {
@@ -194,11 +176,10 @@ Result<void> ImportSource::take_object(ImportItem& item, json::Value object) {
   return {};
 }
 
-Result<void> ImportSource::take_row(ImportItem& item, json::Value object,
-                                    const text::RowVerdict& verdict) {
-  if (!verdict.doubt.empty())
+Result<void> ImportSource::take_row(ImportItem& item, json::Value object) {
+  if (!row_.report_doubt.empty())
     return fail(Errc::invalid_argument,
-                "this row " + verdict.doubt + ". To import it, use --keep-totals");
+                "this row " + row_.report_doubt + ". To import it, use --keep-totals");
   if (row_.is_hidden)
     notes_.add("hidden",
                at_line(item.line) + "the row is hidden or filtered out, but it is imported",
@@ -207,33 +188,46 @@ Result<void> ImportSource::take_row(ImportItem& item, json::Value object,
     if (columns_[at].is_posting_time) item.posted = cell_text(at);
   take_key(item, object);
   TRY_ASSIGN(object, converted(std::move(object)));
-  return take_object(item, std::move(object));
+  if (!plan_.mapping) return take_object(item, std::move(object));
+  if (!has_groups()) return take_mapped(item, object);
+  item.value = std::move(object);  // next_group() maps it together with the other rows.
+  return {};
+}
+
+Result<std::optional<ImportItem>> ImportSource::next() {
+  if (!is_table()) return next_document();
+  return has_groups() ? next_group() : next_row();
 }
 
 Result<std::optional<ImportItem>> ImportSource::next_row() {
-  TRY_ASSIGN(auto row, std::get<text::Table>(reader_).next());
+  TRY_ASSIGN(auto row, std::get<workbook::TableReader>(reader_).next());
   if (!row) return std::optional<ImportItem>{};
   row_ = *std::move(row);
-  const Result<void> form = check_row_form();
-  const text::RowVerdict verdict = report_ ? report_->judge(row_) : text::RowVerdict{row_.is_note};
+  const bool has_note = !row_.ignored.empty() || !row_.ignored_fault.empty();
+  if (has_note && row_.fault.empty() && !row_.is_note && options_.table.expected.empty())
+    notes_.add("beside",
+               at_line(row_.line) +
+                   "a note beside the table is ignored. If it is data, name its column and list it "
+                   "in --columns",
+               row_.line);
   auto object = object_of_row();
   ImportItem item = begin_item(row_.line, object ? json::to_text(*object) : "");
-  item.is_skipped = verdict.is_skipped;
+  item.is_skipped = row_.is_note;
   if (item.is_skipped)
     notes_.add(
         "skipped",
         at_line(item.line) +
             "skipped as a total, a signature or a note. If it is a record, use --keep-totals",
         item.line);
-  else if (!row_.fault.empty() && is_sheet())
+  else if (!row_.fault.empty() && is_sheet() && !plan_.mapping)
     item.fault = row_.fault + ". If you do not need this column, list the others with --columns";
   else if (!row_.fault.empty())
     item.fault = with_reading_option(row_.fault);
-  else if (!form)
-    item.fault = form.error().message;
+  else if (!row_.misfit.empty())
+    item.fault = row_.misfit;
   else if (!object)
     item.fault = at_line(item.line) + object.error().message;
-  else if (const auto taken = take_row(item, *std::move(object), verdict); !taken)
+  else if (const auto taken = take_row(item, *std::move(object)); !taken)
     item.fault = at_line(item.line) + taken.error().message;
   return std::optional<ImportItem>{std::move(item)};
 }
@@ -245,7 +239,7 @@ Result<std::optional<ImportItem>> ImportSource::next_document() {
   auto object = json::parse_envelope(document->text);
   if (object) take_key(item, *object);
   if (!document->fault.empty())
-    item.fault = with_reading_option(document->fault);
+    item.fault = document->fault;
   else if (!object)
     item.fault = at_line(item.line) + object.error().message;
   else if (const auto taken = take_object(item, *std::move(object)); !taken)

@@ -241,7 +241,7 @@ class ThroughTheHub(unittest.TestCase):
         rows = json.loads((SAMPLES / "file" / "shop_order.json").read_text(encoding="utf-8"))["rows"]
         text = "\r\n".join(";".join(line) for line in [list(rows[0]), *(row.values() for row in rows)]) + "\r\n"
         path = self.shop / "in" / "orders_1.csv.tmp"
-        path.write_bytes(text.encode("windows-1252"))
+        path.write_bytes(text.encode())
         path.rename(path.with_suffix(""))
         order = self.node.wait_record("orders/shop/4711")
         self.assertEqual([line["quantity"] for line in order["lines"]], ["1200.5", "2"])

@@ -54,7 +54,7 @@ class OtherHosts(unittest.TestCase):
 
     def test_a_node_keeps_running_without_iconv_modules_and_odbc_drivers(self):
         # glibc prefers these modules, which do not exist, to its own.
-        self.save("gconv/gconv-modules", "".join(f"module {name}// INTERNAL missing 0\n" for name in ("GBK", "UTF-16LE", "CP1252")))
+        self.save("gconv/gconv-modules", "".join(f"module {name}// INTERNAL missing 0\n" for name in ("GB18030", "UTF-16LE", "CP1252")))
         files = {"gbk": ("gbk", "gbk"), "marked": ("utf-8", "utf-16"), "western": ("cp1252", "gbk"), "undeclared": ("utf-8", "gbk")}
         for name, (setting, encoding) in files.items():
             self.save(f"adapters/{name}/in/a.csv", "id,name\n1,螺栓\n", encoding)
@@ -66,7 +66,7 @@ class OtherHosts(unittest.TestCase):
 
         def problems():
             return json.dumps([hub.letters(), hub.ask("/v1/adapters")])
-        for cause in ("module for the encoding GBK", "module for the encoding UTF-16LE", "module for the encoding CP1252",
+        for cause in ("module for the encoding GB18030", "module for the encoding UTF-16LE", "module for the encoding CP1252",
                       "the byte C2 is not utf-8", "NoSuchDriver"):
             wait_until(lambda: cause in problems(), 30, lambda: f"'{cause}' in {problems()}")
 

@@ -52,7 +52,7 @@ mv erp.toml adapters
 eventually mainstay get parts 1 | grep 螺栓
 # The module must belong to the C library that the node uses.
 libc=$(sed -n 's,.* \(/.*\)/libc\.so\.6$,\1,p' /proc/$node/maps | head -n 1)
-grep -F "$libc/gconv/GBK.so" /proc/$node/maps
+grep -F "$libc/gconv/GB18030.so" /proc/$node/maps
 
 # Children get the environment as it was. The node is the launcher's successor.
 if tr '\0' '\n' </proc/$node/environ | grep -e ^GCONV_ -e ^LD_; then exit 1; fi

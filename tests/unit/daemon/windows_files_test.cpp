@@ -111,10 +111,12 @@ TEST_P(WindowsFiles, GuidesAndInterchangesGiveTheSameDocuments) {
   const auto documents = [](const OneAdapter& adapter, const std::string& content) {
     return try_file(adapter, "", "a.edi", content).value().at(0).documents.value();
   };
-  for (const fs::path& file : files_below("config/examples/adapters/edi", ".edi"))
-    EXPECT_EQ(documents(custom, from_windows(edi::text_of(content_of(file), "").value())),
-              documents(usual, content_of(file)))
-        << file;
+  for (const fs::path& file : files_below("config/examples/adapters/edi", ".edi")) {
+    // Without a byte order mark, a file must keep the character set that it states.
+    const std::string bytes = content_of(file);
+    const std::string saved = GetParam().empty() ? bytes : edi::text_of(bytes, "").value();
+    EXPECT_EQ(documents(custom, from_windows(saved)), documents(usual, bytes)) << file;
+  }
 }
 
 TEST_P(WindowsFiles, SecretsAreTheSame) {

@@ -26,7 +26,7 @@ mainstay_test(hub_outcomes_test SOURCES hub/disasters_test.cpp hub/outbound/resu
 mainstay_test(hub_status_test SOURCES hub/status/status_test.cpp DEPENDS mainstay_integration)
 
 mainstay_test(hub_inbound_test
-  SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/review_test.cpp
+  SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/intake_rejections_test.cpp hub/inbound/review_test.cpp
   DEPENDS mainstay_integration)
 
 mainstay_test(hub_contracts_test
@@ -37,6 +37,7 @@ mainstay_test(hub_exports_test
   SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/order_progress_test.cpp hub/outbound/record_export_test.cpp
     hub/outbound/written_form_test.cpp hub/outbound/finished_test.cpp hub/outbound/export_remap_test.cpp
     hub/outbound/sent_keys_test.cpp hub/outbound/export_waiting_test.cpp hub/outbound/export_operations_test.cpp
+    hub/outbound/begun_orders_test.cpp hub/outbound/table_export_test.cpp
   DEPENDS mainstay_integration mainstay_config)
 
 mainstay_test(hub_safeguards_test
@@ -59,6 +60,8 @@ mainstay_test(mapping_test
     mapping/name_id_test.cpp mapping/names_test.cpp mapping/number_test.cpp mapping/own_units_test.cpp mapping/shape_test.cpp
     mapping/signs_test.cpp mapping/text_test.cpp hub/name_clashes_test.cpp
   DEPENDS mainstay_integration mainstay_rapidcheck)
+
+mainstay_test(column_table_test SOURCES mapping/cell_test.cpp mapping/column_table_test.cpp DEPENDS mainstay_integration mainstay_config)
 
 # The mutation gate of the hub (`./check --mutants`). The layer itself comes last, for its generated sources.
 mainstay_mutation_gate(mainstay-hub-mutants

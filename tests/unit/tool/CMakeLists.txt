@@ -24,7 +24,7 @@ mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_tes
              DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(region_command_test SOURCES region/region_test.cpp DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(data_commands_test SOURCES records/data_commands_test.cpp records/import_review_test.cpp
-                                         records/import_check_test.cpp records/import_ledger_test.cpp
+                                         records/import_check_test.cpp records/import_ledger_test.cpp records/import_mapping_test.cpp
               DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(node_commands_test
               SOURCES actor/actor_commands_test.cpp cluster/cluster_time_test.cpp cluster/service_letters_test.cpp

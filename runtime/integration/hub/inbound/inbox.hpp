@@ -39,6 +39,10 @@ MapContext context_of(const std::string& adapter, const RawMessage& message, con
 std::string identity_hash(const InboxRow& message);
 // Compares type and topic. A missing topic matches any, because release 0.5 stored none.
 bool is_same_channel(const InboxRow& a, const InboxRow& b);
+inline bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
+  return letter.id == message.id && letter.version == message.version &&
+         is_same_channel(identity_of(letter), message);
+}
 
 // Returns the key of the message's inbox row, whether or not the row exists yet.
 std::string inbox_key_of(const record::StateReader& view, const InboxRow& message);

@@ -61,11 +61,6 @@ MappedRecord without_value(const MappedRecord& mapped) {
           Value{}, mapped.sequence};
 }
 
-bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
-  return letter.id == message.id && letter.version == message.version &&
-         is_same_channel(identity_of(letter), message);
-}
-
 // A local time at a clock change needs a declaration, unless one of the message's records has that
 // time already. Otherwise, each later state of a document would be held for its time of creation.
 std::optional<MissingFact> missing_offset(const record::StateReader& view, const Mapping& mapping,
@@ -81,7 +76,8 @@ std::optional<MissingFact> missing_offset(const record::StateReader& view, const
         mapping.name() + ".assume_old_offset",
         fmt::format(
             "the clocks changed around a local time in the message, so its UTC offset is "
-            "unknown. To read it as '{}', add \"assume_old_offset\": true to the $date rule",
+            "unknown. To read it as '{}', add \"assume_old_offset\": true to the $date rule. "
+            "For a column table, set it in the definition",
             time)};
   }
   return std::nullopt;
@@ -122,6 +118,7 @@ std::vector<Incoming> Intake::due(const record::StateReader& view) const {
 bool Intake::waits_behind(const Incoming& incoming) const {
   const auto* first = letters_.first_blocking(subject_of(incoming.message));
   if (first == nullptr || MUTANT(parked_subject_overtaken)) return false;
+  if (is_resubmission_of(incoming, first->second.row)) return false;
   // A retried dead letter waits only for earlier dead letters.
   return !incoming.letter || first->first < std::pair{incoming.letter->first, incoming.letter_key};
 }
@@ -236,7 +233,10 @@ void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
 // Adds the dead letters and notices of an accepted message.
 void Intake::complete(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
   resolve_letters(view, incoming, plan);
-  if (!plan.dispute.empty()) report_skipped(incoming, plan);
+  if (plan.dispute.empty())
+    resolve_discarded(view, incoming, plan);
+  else
+    report_skipped(incoming, plan);
   add_notices(view, plan);
 }
 
@@ -322,6 +322,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming) {
   }
   // The adapter guarantees that this version implies equal content, even if the body differs.
   if (known.is_other && version_covers_content(message)) known.is_same = true;
+  if (known.is_same && !known.is_other && may_try_again(view, incoming, plan.inbox))
+    known.is_same = false;
   plan.records_of_other_topic = std::move(known.records_of_other_topic);
   // A retried dead letter skips the duplicate check, because it is always in the inbox.
   if (!incoming.letter && !incoming.goes_back && !MUTANT(inbox_not_asked)) {

@@ -81,6 +81,10 @@ struct Incoming {
   bool is_of_past() const { return asked_for || follows_reset; }
 };
 
+// Returns the dead letter of a message, for an adapter's FindRejection.
+std::optional<Rejection> rejection_of(const record::StateReader& view, const std::string& adapter,
+                                      const RawMessage& message);
+
 struct LateUpdate;
 
 class Intake {
@@ -115,6 +119,7 @@ class Intake {
   Result<std::vector<MappedRecord>> records_in(const RawMessage& message, const std::string& at);
 
   const SourceCounts& counts() const { return counts_; }
+  std::uint64_t outcome_changes() const { return letters_.outcome_changes(); }
   // Returns the identities of the messages whose dead letters hold only a truncated body.
   TruncatedMessages truncated() const { return letters_.truncated(); }
   // Returns, by key, the dead letters that an operator has replayed and whose stored body is
@@ -216,6 +221,15 @@ class Intake {
   Result<record::Outcome> commit(Group& group);
   // Returns whether the message must wait for an earlier dead letter.
   bool waits_behind(const Incoming& incoming) const;
+  // These are in intake_rejections.cpp. A submission is a freshly fetched message whose sender
+  // learns of rejections. may_try_again() returns whether a duplicate is planned again, because it
+  // was rejected.
+  bool is_submission(const Incoming& incoming) const;
+  bool is_resubmission_of(const Incoming& incoming, const LetterRow& letter) const;
+  bool may_try_again(const record::StateReader& view, const Incoming& incoming,
+                     const InboxRow& message) const;
+  void resolve_discarded(const record::StateReader& view, const Incoming& incoming,
+                         Plan& plan) const;
   // Handles a rejected commit, so that the next attempt can succeed.
   Result<Step> settle(const Group& group, const record::Outcome& outcome);
   // Updates the counters and caches after the group has been committed.

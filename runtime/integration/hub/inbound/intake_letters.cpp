@@ -90,6 +90,7 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
   // A dead letter with `skipped_barrier` reports one skipped update of an otherwise accepted
   // message.
   if (row.barrier == skipped_barrier) return plan.outdated.contains(row.subject);
+  if (is_resubmission_of(incoming, row)) return true;
   // A held message may be a second document, and a change is not part of the next change.
   const Contract& contract = definition_.source->contract_of(row.type);
   if (row.barrier == contract_barrier ||

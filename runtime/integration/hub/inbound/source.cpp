@@ -297,17 +297,23 @@ Result<Step> Source::report_trouble() {
   return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
-Result<void> Source::pass_on_truncated() {
+Result<void> Source::pass_on_letters() {
   TRY_ASSIGN(const auto view, port_.view());
   intake_.follow(*view);
   adapter_.keep_truncated(intake_.truncated());
+  if (told_outcomes_ == intake_.outcome_changes()) return {};
+  told_outcomes_ = intake_.outcome_changes();
+  adapter_.take_rejections([this](const RawMessage& message) -> Result<std::optional<Rejection>> {
+    TRY_ASSIGN(const auto current, port_.view());
+    return rejection_of(*current, epoch_.adapter, message);
+  });
   return {};
 }
 
 // Acknowledges the position to the external system. A failure blocks nothing, because the next
 // acknowledgement covers this one.
 void Source::acknowledge() {
-  auto done = pass_on_truncated();
+  auto done = pass_on_letters();
   if (done) done = adapter_.acknowledge(position_);
   acknowledged_ = done.has_value();
   std::string trouble = done ? std::string{} : to_string(done.error());
@@ -328,7 +334,7 @@ void Source::acknowledge() {
 //   4. Acknowledge the position, and schedule the next fetch.
 Result<Step> Source::fetch() {
   if (!acknowledged_) acknowledge();
-  TRY(pass_on_truncated());
+  TRY(pass_on_letters());
   const WallTime began = port_.wall();
   auto page = adapter_.fetch(position_, definition_.source->messages_max);
   if (!page) {

@@ -63,8 +63,8 @@ class Source {
   // Removes the rows that predate the adapter's first start from a page of a full resync (sweep).
   Result<void> leave_out_old_rows(CommandRow& sweep, std::vector<Incoming>& page);
   // Tells the adapter which messages the external system must keep, because their dead letters hold
-  // only a truncated body.
-  Result<void> pass_on_truncated();
+  // only a truncated body. It also tells it if the outcome of some dead letter has changed.
+  Result<void> pass_on_letters();
   // Confirms the committed position to the external system.
   void acknowledge();
   // Fetches one page of fresh messages, and commits it together with the position.
@@ -119,6 +119,8 @@ class Source {
   std::string position_;
   bool acknowledged_ = true;
   std::string unacknowledged_;  // The error of the last acknowledgement, or "".
+  // The value of Intake::outcome_changes() that the adapter has last been told about.
+  std::optional<std::uint64_t> told_outcomes_;
   Millis pause_{};
   std::string trouble_;
   PathRow path_;  // The source's heartbeat row, as last committed.

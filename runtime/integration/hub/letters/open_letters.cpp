@@ -12,6 +12,7 @@ void OpenLetters::follow(const record::StateReader& view) {
       view,
       [this] {
         subjects_.clear(), sort_keys_.clear(), due_.clear(), truncated_.clear(), by_record_.clear();
+        ++outcome_changes_;
       },
       [this](std::string_view key, const json::Value& value) {
         if (auto row = letter_row(value); row && row->direction == "in")
@@ -54,6 +55,9 @@ void OpenLetters::mark_first(const std::string& subject) {
 }
 
 void OpenLetters::take(const std::string& key, LetterRow row) {
+  if (const LetterRow* known = find(key);
+      known != nullptr && (!is_open(row.state) || known->reason != row.reason))
+    ++outcome_changes_;
   drop(key);
   if (!is_open(row.state)) return;
   Letter letter;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -67,6 +68,9 @@ class OpenLetters {
   // Returns the truncated dead letters that an operator has replayed, by key.
   std::map<std::string, LetterRow> truncated_replays() const;
 
+  // Returns a counter that rises when a dead letter closes or gets another reason.
+  std::uint64_t outcome_changes() const { return outcome_changes_; }
+
  private:
   // The ordering key, the time of the first failure, and the row key.
   using SortKey = std::tuple<std::string, std::string, std::string>;
@@ -84,6 +88,7 @@ class OpenLetters {
   std::set<SortKey> due_;
   std::set<std::string> truncated_;  // The keys of the truncated dead letters.
   Identify identify_;
+  std::uint64_t outcome_changes_ = 0;
   // Pairs of a record and the key of a dead letter about it.
   std::set<std::pair<RecordName, std::string>> by_record_;
 };

@@ -123,7 +123,13 @@ bool ExportChange::was_reported() const {
 }
 
 bool ExportChange::is_approved() const {
-  return is_replayed() && !flag_at(report_row(), "waiting");
+  if (!is_replayed()) return false;
+  const Value row = report_row();
+  return !flag_at(row, "waiting") && text_of(row, "missing").empty();
+}
+
+bool ExportChange::has_held_change() const {
+  return has_open_letter() && flag_at(report_row(), "changed");
 }
 
 bool ExportChange::is_waiting() const {
@@ -340,7 +346,9 @@ ExportReport ExportChange::unsent_withdrawal() const {
   if (is_cleanup(plan.view, plan.version)) return {ExportReport::Kind::unchanged};
   return dead_letter(
       "{} was sent, but it or a part of it has since been cancelled, deleted or reassigned. The "
-      "mapping cannot withdraw it. Correct it in the external system");
+      "mapping cannot withdraw it. Correct it in the external system. Or, if that system accepts "
+      "withdrawals, add a column for 'action' to the column table (or read /action in a mapping "
+      "file for instructions), and replay this dead letter");
 }
 
 // The reason includes the record's version number, so that a further change is reported even if an
@@ -366,7 +374,28 @@ ExportReport ExportChange::unsent_old_booking() const {
       "external system lacks it, replay this dead letter. Otherwise, discard it");
 }
 
+bool ExportChange::can_declare_begun_orders() const {
+  return exported.takes_instruction && is_trade_order(exported.collection);
+}
+
+ExportReport ExportChange::unsent_order(const std::string& problem) const {
+  if (exported.begun_orders == BegunOrders::undeclared)
+    return {ExportReport::Kind::letter,
+            fmt::format("{}. If the external system has such orders, add begun_orders = \"known\" "
+                        "to the export. To send their open rest, add begun_orders = \"rest\"",
+                        problem),
+            "export.begun_orders"};
+  return {ExportReport::Kind::letter,
+          fmt::format("{}. The hub cannot tell what the external system has of it. To apply the "
+                      "setting begun_orders, replay the dead letter. Otherwise, correct the order "
+                      "there",
+                      problem)};
+}
+
 ExportReport ExportChange::unsent_rest() const {
+  if (can_declare_begun_orders())
+    return unsent_order(fmt::format(
+        "{} was not sent, because its work had begun before the export saw it", record_name()));
   return dead_letter(
       "{} was not sent, because its work had begun before the export saw it. If the external "
       "system has the order, discard this dead letter. If it knows only what has been done, replay "
@@ -396,6 +425,10 @@ ExportReport ExportChange::unsent_change(bool can_be_sent) const {
             fmt::format("{} was stopped in version {}, but the hub has never sent it. If the "
                         "external system has the order, stop it there",
                         record_name(), plan.version.record.version)};
+  if (can_declare_begun_orders())
+    return unsent_order(
+        fmt::format("{} was not sent in version {} either, because its work had begun",
+                    record_name(), plan.version.record.version));
   return {ExportReport::Kind::letter,
           fmt::format("{} was not sent in version {} either, because its work had begun. If the "
                       "external system knows what has been delivered, replay the dead letter to "
@@ -457,6 +490,7 @@ void ExportChange::file(const ExportReport& report) const {
   }
   row = to_value(letter);
   if (waits) row.set("waiting", Value::boolean(true));
+  if (letter.is_held() && follows_before()) row.set("changed", Value::boolean(true));
   store(LetterState::parked);
 }
 

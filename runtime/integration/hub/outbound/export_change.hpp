@@ -68,8 +68,11 @@ class ExportChange {
   // Returns whether the record has been reported to an operator, even if the report was discarded
   // since.
   bool was_reported() const;
-  // Whether an operator has replayed a dead letter that asks for a decision.
+  // Whether an operator has replayed a dead letter that asks for a decision. One that waits for a
+  // declaration asks for none.
   bool is_approved() const;
+  // Whether the report waits for a declaration, and is about a change of the record.
+  bool has_held_change() const;
   // Whether the report is a dead letter that the export retries by itself.
   bool is_waiting() const;
   // Whether an operator has replayed the report's dead letter.
@@ -146,6 +149,10 @@ class ExportChange {
   void file(const ExportReport& report) const;
 
  private:
+  // Whether the setting `begun_orders` can say what happens to a begun order of this export.
+  bool can_declare_begun_orders() const;
+  // Returns the dead letter for such an order. `problem` is its first sentence.
+  ExportReport unsent_order(const std::string& problem) const;
   // Releases before 0.10.0 stored some reports as notices. Returns the write that removes the
   // record's notice, if it has one.
   std::vector<record::Action> old_notice_removal() const;

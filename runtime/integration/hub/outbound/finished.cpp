@@ -1,8 +1,6 @@
 #include "runtime/integration/hub/outbound/finished.hpp"
 
 #include <algorithm>
-#include <map>
-#include <optional>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
@@ -18,21 +16,6 @@ namespace mainstay::integration {
 using json::Value;
 
 namespace {
-
-// A quantity for each line number of an order, in the line's unit.
-using LineQuantities = std::map<std::string, Decimal>;
-
-bool is_trade_order(std::string_view collection) {
-  return collection == "orders" || collection == "purchase_orders";
-}
-
-// Returns the quantity that the order's own system states as delivered.
-std::optional<Decimal> stated_delivery(std::string_view collection, const Value& order,
-                                       const Value& line) {
-  if (collection == "purchase_orders") return quantity_at(line, "/received");
-  const auto stated = quantity_at(line, "/extension/shipped");
-  return stated || flag_at(order, "derived") ? stated : quantity_at(line, "/shipped");
-}
 
 LineQuantities shipped_totals(const record::StateReader& view, std::string_view key, Value order) {
   // The stored progress can be missing or outdated, because the hub adds it after a client's write.
@@ -160,6 +143,19 @@ bool has_moved_for_order(std::string_view collection, const Value& value) {
 
 }  // namespace
 
+std::optional<Decimal> stated_delivery(std::string_view collection, const Value& order,
+                                       const Value& line) {
+  if (collection == "purchase_orders") return quantity_at(line, "/received");
+  const auto stated = quantity_at(line, "/extension/shipped");
+  return stated || flag_at(order, "derived") ? stated : quantity_at(line, "/shipped");
+}
+
+LineQuantities moved_totals(const record::StateReader& view, std::string_view collection,
+                            std::string_view key, const Value& order) {
+  return collection == "orders" ? shipped_totals(view, key, order)
+                                : received_totals(view, key, order);
+}
+
 std::vector<Decimal> closing_quantities(std::string_view collection, const Value& order) {
   if (!is_trade_order(collection) || text_of(order, "status") != "closed") return {};
   std::vector<Decimal> quantities;
@@ -176,8 +172,7 @@ std::vector<Decimal> closing_quantities(std::string_view collection, const Value
 Value with_rest_cancelled(const record::StateReader& view, std::string_view collection,
                           std::string_view key, Value order) {
   if (!states_rest(collection, order)) return order;
-  LineQuantities moved =
-      collection == "orders" ? shipped_totals(view, key, order) : received_totals(view, key, order);
+  LineQuantities moved = moved_totals(view, collection, key, order);
   for (Value& line : order.find("lines")->items()) {
     const auto stated = stated_delivery(collection, order, line);
     if (!stated) continue;

@@ -5,12 +5,29 @@
 // purchase order. A line without that field states nothing, because its goods may be on their way.
 #pragma once
 
+#include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "runtime/base/decimal.hpp"
 #include "runtime/integration/hub/authors.hpp"
 
 namespace mainstay::integration {
+
+inline bool is_trade_order(std::string_view collection) {
+  return collection == "orders" || collection == "purchase_orders";
+}
+
+// A quantity for each line number of an order, in the line's unit.
+using LineQuantities = std::map<std::string, Decimal>;
+
+// Returns the quantity that the order's own system states as delivered.
+std::optional<Decimal> stated_delivery(std::string_view collection, const json::Value& order,
+                                       const json::Value& line);
+// Returns the totals of the order's shipments or receipts.
+LineQuantities moved_totals(const record::StateReader& view, std::string_view collection,
+                            std::string_view key, const json::Value& order);
 
 // Returns the quantity that each line of a closed order is left with, according to the order's own
 // system. The result is empty unless that is less than was ordered in some line.

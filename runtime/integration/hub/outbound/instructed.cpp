@@ -19,6 +19,7 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
+#include "runtime/integration/hub/outbound/open_rest.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/reads.hpp"
@@ -237,12 +238,20 @@ bool sends_shipping_orders(const ExportDefinition& exported) {
 
 Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
                        const ExportDefinition& exported, const RecordVersion& version)
+    : Instructed{view, definition, exported, version,
+                 delivered_part_of(view, definition.name, version)} {}
+
+Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
+                       const ExportDefinition& exported, const RecordVersion& version,
+                       const Value& delivered_part)
     : mapping_{exported.mapping.get()} {
   // Builds the instruction for one record version. instruction_for() calls `judge.wants()` to apply
   // the export's filter. That call also sets members of `judge`, such as `obstacle_`.
   const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
     if (one.record.tombstone) return Instruction{};
     Fact record{one.key, with_rest_cancelled(view, one.collection, one.key, one.value())};
+    if (!delivered_part.is(Type::null))
+      judge.obstacle_ = deduct_delivered_part(delivered_part, one.collection, record.value);
     if (!one.collection.ends_with("orders")) record.at = fact_time(record.value, one.record);
     return instruction_for(view, one.collection, record,
                            {definition.name, unit_symbols(definition.units),

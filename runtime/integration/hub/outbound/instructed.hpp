@@ -36,6 +36,10 @@ class Instructed final : public Mapping {
   // `exported` must outlive this object.
   Instructed(const record::StateReader& view, const AdapterDefinition& definition,
              const ExportDefinition& exported, const RecordVersion& version);
+  // Deducts `delivered_part` from an order, instead of the stored row (open_rest.hpp).
+  Instructed(const record::StateReader& view, const AdapterDefinition& definition,
+             const ExportDefinition& exported, const RecordVersion& version,
+             const json::Value& delivered_part);
 
   const std::string& name() const override { return mapping_->name(); }
   std::uint64_t version() const override { return mapping_->version(); }

@@ -22,9 +22,11 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/begun_orders.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/hub/outbound/open_rest.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -41,6 +43,7 @@ class InstructionExport {
       : change_{change},
         plan_{change.plan},
         is_delivery_{moved_field(plan_.version.collection) != nullptr},
+        delivered_part_{delivered_part_of(plan_)},
         now_{draft_of(plan_.version)} {
     if (change.follows_before()) previous_ = draft_of(*change.before);
   }
@@ -80,7 +83,7 @@ class InstructionExport {
 
   Draft draft_of(const RecordVersion& version) const { return draft_of(version, change_.exported); }
   Draft draft_of(const RecordVersion& version, const ExportDefinition& exported) const {
-    Draft draft{{plan_.view, change_.definition, exported, version}, {}, {}};
+    Draft draft{{plan_.view, change_.definition, exported, version, delivered_part_}, {}, {}};
     auto mapped = map(draft.mapping);
     // Unknown fields are no obstacle if the mapping skips the record.
     if (!mapped || !mapped->effects.empty()) draft.obstacle = draft.mapping.obstacle();
@@ -197,9 +200,7 @@ class InstructionExport {
     return is_moved(*last) ? withdraw_moved() : withdraw(*last, kept);
   }
 
-  bool is_order() const {
-    return plan_.version.collection == "orders" || plan_.version.collection == "purchase_orders";
-  }
+  bool is_order() const { return is_trade_order(plan_.version.collection); }
   bool is_job() const { return plan_.version.collection == "production_orders"; }
   bool is_finished_job() const { return is_job() && flag_at(now_.mapping.document(), "finished"); }
 
@@ -313,6 +314,10 @@ class InstructionExport {
         (change_.is_approved() && !is_finished_job() && now_.status() != "closed"))
       return false;
     const bool was_reported = (is_order() || is_job()) && change_.was_reported();
+    // start_begun_order() also counts deliveries that the order itself does not show.
+    if (was_reported && change_.exported.begun_orders != BegunOrders::undeclared &&
+        !change_.is_replayed())
+      return true;
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
     // During the verification after a restore, messages are read again, and a shipment can arrive
@@ -570,6 +575,7 @@ class InstructionExport {
   const ExportChange& change_;
   const ExportPlan& plan_;
   const bool is_delivery_;
+  const json::Value delivered_part_;
   const Draft now_;
   std::optional<Draft> previous_;
 };
@@ -577,6 +583,7 @@ class InstructionExport {
 }  // namespace
 
 ExportReport export_instruction(const ExportChange& change) {
+  if (auto report = start_begun_order(change)) return *std::move(report);
   return InstructionExport{change}.run();
 }
 

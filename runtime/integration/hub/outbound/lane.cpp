@@ -72,7 +72,7 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
       if (!key.starts_with(prefix)) return false;
       auto row = effect_row(value);
       auto& best = is_shrunk(value) ? shrunk : latest;
-      if (row && row->type == effect.type && row->key != effect.key &&
+      if (row && row->type == effect.type && row->key != effect.key && !row->is_adopted &&
           text_of(row->receipt, receipt_warning).empty() && (!best || rank(*row) > rank(*best)))
         best = *std::move(row);
       return ++rows < rows_max;

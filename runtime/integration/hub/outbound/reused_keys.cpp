@@ -231,7 +231,8 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
             "the change was not sent, because the mapping gives it the operation key '{}', "
             "which is already used. If that operation was refused, preview and replay its dead "
             "letter. Otherwise, correct the external system and discard this one. Only if the "
-            "external system accepts changes, set \"revisions\": true in the mapping and replay it",
+            "external system accepts changes, add a column for 'action' to the column table (or "
+            "set \"revisions\": true in a mapping file), and replay it",
             unsent.members().front().first));
     if (const auto sent = plan.effect(unsent.members().front().first);
         sent && is_of_other_move(plan, *sent))

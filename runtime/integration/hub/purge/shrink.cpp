@@ -65,7 +65,8 @@ Value shrunk_row(const record::StateReader& view, const Value& row, bool is_of_l
   const EffectRow effect = effect_row(row).value_or(EffectRow{});
   const Value* old_source = row.find("source");
   Value small = Value::object(), source = Value::object();
-  copy_fields(row, {"adapter", "key", "type", "state", "content", "written", "digest"}, small);
+  copy_fields(row, {"adapter", "key", "type", "state", "content", "written", "digest", "adopted"},
+              small);
   if (!is_shrunk(row)) small.set("digest", Value::string(document_digest(effect.document)));
   if (old_source == nullptr || purge_mark(view, effect.source_collection, effect.source_key))
     return small;

@@ -21,6 +21,7 @@
 #include "runtime/integration/extended_adapter.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/outbound/open_rest.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/declaration.hpp"
@@ -226,7 +227,12 @@ Result<void> ReconcilePass::take_record(const record::StateReader& view, const M
   const Value there = compared_value(mapped);
   const auto record = view.find_record(what_.collection, mapped.key);
   const bool live = record && !record->tombstone;
-  const Value here = live ? json::parse(record->value.view()).value_or(Value{}) : Value{};
+  Value here = live ? json::parse(record->value.view()).value_or(Value{}) : Value{};
+  // A receiver that has got only an order's open rest is compared with that rest.
+  if (live)
+    deduct_delivered_part(
+        delivered_part_of(view, definition_.name, {what_.collection, mapped.key, *record}),
+        what_.collection, here);
   // A purged record is expected to remain in the external system.
   if (!live && purge_mark(view, what_.collection, mapped.key)) return {};
   has_record_of_object_ = has_record_of_object_ || live;

@@ -157,7 +157,7 @@ TEST_F(EdiAdapterTest, EdifactIsReadToo) {
 }
 
 TEST_F(EdiAdapterTest, TextsAreReadByTheirCharacterSet) {
-  write("in/1.edi", edi::with(edi::order_850(), "Shop 7", "T\xfcr 7"));
+  write("in/1.edi", edi::with(edi::order_850(), "Shop 7", "Tür 7").insert(0, "\xEF\xBB\xBF"));
   write("in/2.edi", edi::with(edi::order_850(), "Shop 7", "Tür 8"));
   write("in/3.edi", edi::with(edi::orders_edifact(), "Gate", "T\xfcr"));
   write("in/4.edi", edi::with(edi::with(edi::orders_edifact(), "Gate", "T\xfcr"), "UNOC", "UNOD"));

@@ -51,9 +51,10 @@ TEST(Csv, AFailureOfTheSecondPassYieldsNoIncompleteGroup) {
         if (rest.empty() && fails) return fail(Errc::io_error, "the disk failed");
         return std::exchange(rest, {});
       };
-      return text::Table::open(text::Source{std::move(read)}, table_form_of(form));
+      return text::Table::open(text::Source{std::move(read)},
+                               {.required = form.group_by, .keep_text = true});
     };
-    return table_parts(open, form);
+    return table_parts(workbook::TableReader{open().value(), open, {}}, form);
   };
   const FileParts sorted = cut_failing("A,1\n").value();
   EXPECT_EQ(sorted().value().body, "no,sku\nA,1\n");
@@ -116,8 +117,9 @@ TEST(Csv, ColumnsHaveTheNamesThatTheSettingsSpell) {
 
 TEST(Csv, ANameThatNoColumnHasIsMissing) {
   const auto missing = [](const char* settings) {
-    return missing_columns(std::make_shared<const std::string>("Order No;Straße\nA;1\n"),
-                           form_of(settings).csv);
+    const CsvForm form = form_of(settings).csv;
+    const auto text = std::make_shared<const std::string>("Order No;Straße\nA;1\n");
+    return missing_columns(open_table(text, form).value().table(), form);
   };
   EXPECT_THAT(missing(R"({"format":"csv","columns":["order_no","strasse"]})"),
               ElementsAre("strasse"));
@@ -193,6 +195,35 @@ TEST(Csv, AFieldThatNeedsQuotesIsNotWrittenWithout) {
   EXPECT_EQ(write_file(json::parse(R"({"a":"x","b":"y"})").value(), form).value(),
             "a,b\r\nx,y\r\n");
   EXPECT_FALSE(write_file(json::parse(R"({"a":"x,y","b":""})").value(), form));
+}
+
+TEST(Csv, AHeaderIsNeverAPointer) {
+  const FileForm form =
+      form_of(R"({"format":"csv","columns":["/订单号","/to/city","/kg~1m","n"]})");
+  const auto document = json::parse(R"({"订单号":"A","to":{"city":"B"},"kg/m":2,"n":3})").value();
+  EXPECT_EQ(write_file(document, form).value(), "订单号,to.city,kg/m,n\r\nA,B,2,3\r\n");
+}
+
+TEST(Csv, TheRowsOfAColumnTableNeedNoListOfColumns) {
+  const FileForm form = form_of(R"({"format":"csv"})");
+  const auto rows = json::parse(R"({"rows":[{"no":"A","lot":null},{"no":"B","lot":7}]})").value();
+  EXPECT_EQ(write_file(rows, form).value(), "no,lot\r\nA,\r\nB,7\r\n");
+  EXPECT_THAT(write_file(json::Value::object(), form).error().message, HasSubstr("no columns"));
+}
+
+TEST(Csv, AFormulaStaysTextOnlyInAFileForASpreadsheet) {
+  FileForm form = form_of(R"({"format":"csv","delimiter":";","header":false,"columns":["a"]})");
+  const auto written = [&form](const std::string& cell, bool mark) {
+    form.mark = mark;
+    const auto document = json::Value::object({{"a", json::Value::string(cell)}});
+    return write_file(document, form).value().substr(mark ? 3 : 0);
+  };
+  for (const std::string cell : {"=1+1", "+A1", "-1+A1", "@SUM(A1)", "＝1+1"}) {
+    EXPECT_EQ(written(cell, true), "'" + cell + "\r\n");
+    EXPECT_EQ(written(cell, false), cell + "\r\n");
+  }
+  for (const std::string cell : {"-5", "-1.234,50", "-", "007", "2026-01-31"})
+    EXPECT_EQ(written(cell, true), cell + "\r\n");
 }
 
 RC_GTEST_PROP(Csv, WhatIsWrittenIsRead, ()) {

@@ -525,7 +525,7 @@ TEST_F(FileAdapterTest, WrongSettingsAreReported) {
               HasSubstr("did you mean split?"));
   EXPECT_THAT(error_for(R"({"out":[{"type":"a","name":"x.json","format":"json"}]})"),
               HasSubstr("settings.out[0].name: the name must contain {key}"));
-  EXPECT_THAT(error_for(R"({"out":[{"type":"a","name":"{key}.csv","format":"csv"}]})"),
+  EXPECT_THAT(error_for(R"({"out":[{"type":"a","name":"{key}.csv","format":"csv","rows":"/a"}]})"),
               HasSubstr("settings.out[0].columns: is required"));
 }
 

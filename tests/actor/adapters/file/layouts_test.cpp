@@ -103,6 +103,15 @@ TEST_F(LayoutsTest, AnInlineStringWithAValueIsReadOnce) {
   EXPECT_THAT(results_of(book.bytes()), Each("A=12 B=13 C=14 "));
 }
 
+TEST_F(LayoutsTest, BothReadTextByTheSameRules) {
+  EXPECT_THAT(results_of("sku,qty\n007\t,1\n=\"008\",2\n"), Each("007=1 008=2 "));
+  EXPECT_THAT(results_of("sku,qty,note\nA,1,\nB,2,5,\n"),
+              Each(AllOf(HasSubstr("A=1 !line 3"), HasSubstr("shifted"))));
+  EXPECT_THAT(results_of("sku,qty\nA,1\nM\xFCller,2\n"),
+              Each(AllOf(Not(HasSubstr("A=1")), HasSubstr("line 3: the byte FC"))));
+  EXPECT_THAT(results_of("<html><table></table></html>\n"), Each(HasSubstr("HTML or XML")));
+}
+
 TEST_F(LayoutsTest, PartNamesMayHaveBackslashes) {
   std::map<std::string, std::string> parts;
   for (const auto& [name, content] : book_of("sku,qty\nA,1").parts())

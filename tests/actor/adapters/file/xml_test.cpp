@@ -114,7 +114,7 @@ TEST(Xml, SaysItsEncodingItself) {
                                       "e</a>",
                                       "<?xml version='1.0' encoding='utf-8'?><a>Gr\xC3\xB6\xC3\x9F"
                                       "e</a>",
-                                      "<?xml version='1.0'?><a>Gr\xC3\xB6\xC3\x9F"
+                                      "<?xml version='1.0'?><a>Gr\xF6\xDF"
                                       "e</a>",
                                       "\xEF\xBB\xBF<a>Gr\xC3\xB6\xC3\x9F"
                                       "e</a>",

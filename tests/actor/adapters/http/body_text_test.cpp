@@ -18,7 +18,11 @@ TEST(BodyText, OlderInterfacesNameTheirCharset) {
   EXPECT_EQ(read("\xEF\xBB\xBF{}", "application/json"), "{}");
 }
 
-TEST(BodyText, Utf8IsUtf8WhateverIsNamed) {
+TEST(BodyText, TheCharsetAppliesToBytesThatAreValidUtf8) {
+  EXPECT_EQ(read("\"\xd6\xbb\"", "application/json; charset=GBK"), "\"只\"");
+}
+
+TEST(BodyText, JsonIsUtf8DespiteTheOldDefaultOfHttp) {
   EXPECT_EQ(read("\"M\xc3\xbcller\"", "application/json;charset=ISO-8859-1"), "\"M\xc3\xbcller\"");
   EXPECT_EQ(read("\"M\xfcller\"", "application/json"), "\"M\xfcller\"") << "nobody knows";
   EXPECT_EQ(read("\"M\xfcller\"", "application/json; charset=klingon"), "\"M\xfcller\"");

@@ -35,6 +35,11 @@ TEST(OdbcSettings, NameWhatIsWrong) {
               HasSubstr("poll[0].done"));
   EXPECT_THAT(mistake_in(poll + R"("a","version_column":"v","lines":[{"table":"b","key":"n"}]}])"),
               HasSubstr("lines[0].join"));
+  const std::string flagged = poll + R"("a","status_column":"s","pending":0,"done":1,)";
+  EXPECT_THAT(mistake_in(flagged + R"("rejected":0}])"), HasSubstr("poll[0].rejected"));
+  EXPECT_THAT(mistake_in(flagged + R"("reason_column":"r"}])"), HasSubstr("requires 'rejected'"));
+  EXPECT_THAT(mistake_in(flagged + R"("rejected":2,"reason_column":"r","columns":["R"]}])"),
+              HasSubstr("poll[0].reason_column"));
   const std::string write = R"(,"write":[{"type":"a",)";
   EXPECT_THAT(mistake_in(write + R"("table":"t","columns":{"a":"/a"}}])"),
               HasSubstr("exactly one of 'key_column', 'lookup' and 'marker_table'"));

@@ -1,4 +1,6 @@
 // Tests how the odbc adapter polls tables that change.
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -297,6 +299,140 @@ TEST_F(OdbcPoll, ARowWithATruncatedDeadLetterStaysPending) {
   dynamic_cast<integration::ExtendedAdapter&>(*adapter_).keep_truncated({{"o/1@" + version}, {}});
   ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
   EXPECT_EQ(statuses(), "N;D;");
+}
+
+TEST_P(OdbcPollEach, AGroupIsOneMessageWithAllItsRows) {
+  create("id int, head int, v text",
+         "(1, 7, 'N'), (2, 8, 'N'), (3, 7, 'N'), (4, 7, 'N'), (5, 8, 'X')");
+  poll(by_status, "group_by = 'head'\ncolumns = 'id'");
+  EXPECT_EQ(news(), "o/7");
+  EXPECT_EQ(statuses(), "D;N;D;D;X;");
+  database_.run("update orders set v = 'N' where id = 3");
+  EXPECT_EQ(bodies(), R"({"rows":[{"id":1},{"id":3},{"id":4}]})");
+  add("(6, 7, 'N')");
+  ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
+  EXPECT_EQ(statuses(), "D;N;N;D;X;N;");
+  database_.run("update orders set v = 'N' where id = 5");
+  EXPECT_EQ(news(), "o/7 o/8");
+  EXPECT_EQ(statuses(), "D;D;D;D;D;D;");
+}
+
+TEST_F(OdbcPoll, OneNewVersionDeliversItsWholeGroup) {
+  create("id int, head int, v int", "(1, 7, 100), (2, 7, 200), (3, 8, 300)");
+  poll(by_version, "group_by = 'head'\ncolumns = 'id'");
+  EXPECT_EQ(news(), "o/7 o/8");
+  add("(4, 7, 400)");
+  EXPECT_EQ(bodies(), R"({"rows":[{"id":1},{"id":2},{"id":4}]})");
+  add("(4, 7, 401)");
+  EXPECT_THAT(bodies(), HasSubstr("several rows with the key (id) = (4)"));
+}
+
+// Stands in for the hub, which rejects each message with a negative number.
+class OdbcRejections : public OdbcPoll {
+ protected:
+  void begin(const std::string& more = "", const std::string& pending = "'N'") {
+    poll("status_column = 'v'\npending = " + pending +
+             "\ndone = 'D'\nrejected = 'E'\nreason_column = 'why'\n",
+         more);
+    announce();
+  }
+  void announce() {
+    dynamic_cast<integration::ExtendedAdapter&>(*adapter_).take_rejections(
+        [this](const integration::RawMessage& message)
+            -> Result<std::optional<integration::Rejection>> {
+          const auto found = letters_.find(message.version);
+          if (found == letters_.end()) return std::optional<integration::Rejection>{};
+          return std::optional{found->second};
+        });
+  }
+  void receive() {
+    const integration::Page page = fetch().value();
+    for (const auto& message : page.messages)
+      if (message.body.contains('-')) letters_[message.version] = {"too small a number"};
+  }
+  // Reads one page, and returns the rows as they are afterwards.
+  std::string exchange() {
+    receive();
+    EXPECT_TRUE(adapter_->acknowledge(inbox_.position));
+    return database_.run("select v || coalesce(':' || why, '') from orders order by id");
+  }
+  void resolve() {
+    for (auto& [version, letter] : letters_) letter.is_resolved = true;
+  }
+
+  static constexpr const char* columns = "id int, n int, v text, why varchar(9), head int";
+  std::map<std::string, integration::Rejection> letters_;
+};
+
+using OdbcRejectionsEach = OnEveryProduct<OdbcRejections>;
+INSTANTIATE_TEST_SUITE_P(Products, OdbcRejectionsEach, every_product());
+
+TEST_P(OdbcRejectionsEach, ARowShowsItsReasonUntilItIsCorrected) {
+  create(columns, "(1, 1, 'N', null, 7), (2, -1, 'N', null, 7)");
+  begin();
+  EXPECT_EQ(exchange(), "D;E:too small;");
+  database_.run("update orders set n = 2 where id = 2");
+  resolve();
+  announce();
+  EXPECT_EQ(exchange(), "D;E:too small;") << "the row is not flagged yet";
+  database_.run("update orders set v = 'N' where id = 2");
+  EXPECT_EQ(exchange(), "D;D;");
+}
+
+TEST_F(OdbcRejections, ARowFollowsItsDeadLetterAcrossRestarts) {
+  create(columns, "(1, -1, 'U', null, 7)");
+  begin("", "['N', 'U']");
+  EXPECT_EQ(exchange(), "E:too small;");
+  letters_.begin()->second.reason = "other";
+  announce();
+  EXPECT_EQ(exchange(), "E:other;");
+  resolve();
+  begin("", "['N', 'U']");
+  EXPECT_EQ(exchange(), "D;");
+}
+
+TEST_F(OdbcRejections, ARowIsNeverDoneWhereverTheLinkBreaks) {
+  create(columns, "(1, -1, 'N', null, 7)");
+  bool is_broken = true;
+  for (int steps = 0; is_broken; ++steps) {
+    database_.run("update orders set v = 'N', why = null");
+    begin();
+    receive();
+    is_broken = loses_link_after(
+        steps, [this] { static_cast<void>(adapter_->acknowledge(inbox_.position)); });
+    begin();
+    EXPECT_EQ(exchange(), "E:too small;") << steps;
+  }
+}
+
+TEST_F(OdbcRejections, ARepeatedAcknowledgementLeavesARowThatIsFlaggedAgain) {
+  create(columns, "(1, -1, 'N', null, 7)");
+  begin();
+  EXPECT_EQ(exchange(), "E:too small;");
+  database_.run("update orders set v = 'N'");
+  ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
+  begin();
+  ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
+  EXPECT_EQ(statuses(), "N;");
+  EXPECT_EQ(exchange(), "E:too small;");
+}
+
+TEST_F(OdbcRejections, OneCorrectedRowSettlesItsGroup) {
+  create(columns, "(1, 1, 'N', null, 7), (2, -1, 'N', null, 7)");
+  begin("group_by = 'head'");
+  EXPECT_EQ(exchange(), "E:too small;E:too small;");
+  database_.run("update orders set n = 2, v = 'N' where id = 2");
+  EXPECT_EQ(exchange(), "D;D;");
+}
+
+TEST_F(OdbcRejections, AReasonLosesOnlyTheCharactersThatItsColumnRejects) {
+  create("id int, n int, v text, why varchar(9) check (length(why) = length(cast(why as blob)))",
+         "(1, -1, 'N', null)");
+  begin();
+  receive();
+  letters_.begin()->second.reason = "no 中文 x";
+  ASSERT_TRUE(adapter_->acknowledge(inbox_.position));
+  EXPECT_EQ(database_.run("select v, why from orders"), "E|no ? x;");
 }
 
 TEST_P(OdbcPollEach, BackfillsARangeOrOneRowOfACompositeKey) {

@@ -67,6 +67,19 @@ class OdbcWrite : public DatabaseTest {
 using OdbcWriteEach = OnEveryProduct<OdbcWrite>;
 INSTANTIATE_TEST_SUITE_P(Products, OdbcWriteEach, every_product());
 
+TEST_P(OdbcWriteEach, WithoutColumnsEachOfTheDocumentsRowsIsInserted) {
+  for (const char* proof : {by_key, by_marker}) {
+    database_.run("delete from moves");
+    define("table = 'moves'", proof, "constants = {state = 'NEW'}");
+    EXPECT_THAT(apply("a"), refused("has no rows"));
+    EXPECT_THAT(apply("a", R"({"rows":[{"n":1},{"n":0.001}]})"), refused("exact value"));
+    for (int attempt = 0; attempt < 2; ++attempt)
+      EXPECT_THAT(apply("a", R"({"rows":[{"n":1},{"n":2}]})"), done());
+    EXPECT_THAT(apply("a", R"({"rows":[{"n":3},{"n":4}]})"), testing::StartsWith("conflict"));
+    EXPECT_EQ(database_.run("select n, state from moves order by n"), "1|NEW;2|NEW;");
+  }
+}
+
 TEST_F(OdbcWrite, WritesOnceWhereverTheLinkBreaks) {
   const struct {
     const char *product, *target, *proof;

@@ -2,5 +2,6 @@ mainstay_system_test(integration_odbc_test MODULE tests.system.integration.odbc.
 mainstay_system_test(integration_odbc_examples_test MODULE tests.system.integration.odbc.examples_test LABELS integration)
 mainstay_system_test(integration_odbc_volume_test MODULE tests.system.integration.odbc.volume_test LABELS integration)
 mainstay_system_test(integration_odbc_lines_test MODULE tests.system.integration.odbc.lines_test LABELS integration)
+mainstay_system_test(integration_odbc_intermediate_test MODULE tests.system.integration.odbc.intermediate_test LABELS integration)
 mainstay_system_test(integration_odbc_proof_test MODULE tests.system.integration.odbc.proof_test LABELS integration)
 mainstay_system_test(integration_first_connection_test MODULE tests.system.integration.odbc.first_connection_test LABELS integration)

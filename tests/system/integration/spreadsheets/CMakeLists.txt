@@ -1,1 +1,2 @@
 mainstay_system_test(integration_spreadsheets_test MODULE tests.system.integration.spreadsheets.spreadsheets_test LABELS integration)
+mainstay_system_test(integration_same_records_test MODULE tests.system.integration.spreadsheets.same_records_test LABELS integration)

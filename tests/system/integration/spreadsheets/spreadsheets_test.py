@@ -126,15 +126,15 @@ class SpreadsheetsTest(unittest.TestCase):
             self.assertEqual(records, {})
             self.assertRegex(run.stderr, "cell B2 .* keep only 15 digits")
 
-    def test_a_date_that_was_typed_as_text_is_reported(self):
+    def test_a_date_that_was_typed_as_text_stays_text(self):
         run, records = self.imported("openpyxl", "typed")
         self.assertEqual(records, {"A": {"due": "3.1.2025"}})
-        self.assertIn("column 'due' has '3.1.2025', which stays text", run.stderr)
+        self.assertEqual(run.stderr, "")
 
-    def test_a_calculated_quantity_is_posted_and_a_merged_count_is_refused(self):
+    def test_a_counted_quantity_is_posted_and_a_merged_count_is_refused(self):
         tool, file = self.node.cluster.run_tool, self.directory / "counts.xlsx"
         tool("collection", "declare", "moves", '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
-        book_of([["id", "quantity", "from", "to", "time"], ["M1", 100.3 - 100.1, '{"at":"S"}', '{"at":"R"}', "3.1.2025"]]).save(file)
+        book_of([["id", "quantity", "from", "to", "time"], ["M1", 0.2, '{"at":"S"}', '{"at":"R"}', "3.1.2025"]]).save(file)
         self.assertIn("'time' is not imported", tool("import", "moves", file, check=False).stderr)
         self.assertIn('"0.200"', tool("export", "moves"))
         tool("collection", "declare", "stock_observations", "--standard")
@@ -145,18 +145,19 @@ class SpreadsheetsTest(unittest.TestCase):
         self.assertIn("merged", tool("import", "stock_observations", file, "--key", "observation", "--restart", check=False).stderr)
         self.assertEqual("", tool("export", "stock_observations"))
 
-    def test_hidden_digits_are_rounded(self):
-        tool, file = self.node.cluster.run_tool, self.directory / "weights.xlsx"
-        tool("collection", "declare", "weights", '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
-        cells = ((2 / 3, "#,##0.000"), (2 / 3, "0.00"), (2 / 3, "0.0000"), (2 / 3, "General"), (9, "0.0,"), (9, "0%"), (9, '0.0"%"'))
-        book = book_of([["id", "quantity", "from", "to"]] + [[row, cell[0], '{"at":"S"}', '{"at":"R"}'] for row, cell in enumerate(cells)])
-        for row, (_, code) in enumerate(cells, 2):
-            book.active.cell(row, 2).number_format = code
+    def test_a_quantity_is_never_rounded(self):
+        tool, file, table = self.node.cluster.run_tool, self.directory / "weights.xlsx", self.directory / "weights.toml"
+        table.write_text('key = ["id"]\ncolumns = {quantity = "quantity", "from.at" = "from.at", "to.at" = "to.at"}\n', encoding="ascii")
+        rows = [[f"W{row}", quantity, "S", "R"] for row, quantity in enumerate((100.3 - 100.1, 2 / 3, 0.1 + 0.2, 1.125))]
+        book = book_of([["id", "quantity", "from.at", "to.at"], *rows])
+        for cell in book.active["B"][1:]:
+            cell.number_format = "0.00"
         book.save(file)
-        run = tool("import", "weights", file, "--keep-going", check=False)
-        self.assertIn("2 refused", run.stdout)
-        self.assertRegex(run.stderr, "line 2.*is rounded")
-        self.assertEqual(2, tool("export", "weights").count('"0.667"'))
+        for ledger, more in (("weights", ()), ("mapped-weights", ("--column-table", table))):
+            tool("collection", "declare", ledger, '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
+            self.assertIn("2 refused", tool("import", ledger, file, "--keep-going", "--restart", *more, check=False).stdout)
+            entries = [json.loads(line)["entry"] for line in tool("export", ledger).splitlines()]
+            self.assertEqual([entry["quantity"] for entry in entries], ["0.300", "1.125"])
 
     def test_other_sheets_and_a_code_with_a_fraction_are_reported(self):
         book = book_of([["sku", "level"], [1.01, 3]])
@@ -165,7 +166,7 @@ class SpreadsheetsTest(unittest.TestCase):
         book.save(self.directory / "openpyxl" / "dotted.xlsx")
         run, _ = self.imported("openpyxl", "dotted", "--as-json", "level")
         self.assertIn("and not 'Resistors'.", run.stderr)
-        self.assertIn("outer zeros", run.stderr)
+        self.assertIn("is a number with a fraction", run.stderr)
 
     def test_only_a_hidden_time_is_reported(self):
         book = book_of([["sku", "lot", "weighed", "due"], ["A", 46000, 46000.5, 46000]])

@@ -72,8 +72,9 @@ TEST(EdiCharset, WhatASetDoesNotHaveIsRefusedByName) {
   EXPECT_THAT(bytes_of(in_charset("UNOA", "Gate b"), "").value(), HasSubstr("DEL+++GATE B"));
 }
 
-TEST(EdiCharset, WhatIsUtf8IsReadAsThat) {
-  EXPECT_THAT(read_as_text(in_charset("UNOC", "Łódź")), HasSubstr("DEL+++Łódź"));
+TEST(EdiCharset, Utf8IsReadUnlessAnotherSetIsStated) {
+  EXPECT_THAT(read_as_text(in_charset("UNOA", "Łódź")), HasSubstr("DEL+++Łódź"));
+  EXPECT_THAT(read_as_text(in_charset("UNOC", "Tür")), HasSubstr("DEL+++TÃ¼r"));
   EXPECT_THAT(read_as_text("\xef\xbb\xbf" + order_850()), testing::StartsWith("ISA*"));
   EXPECT_EQ(read_as_text(order_850()), order_850());
 }
@@ -83,7 +84,7 @@ TEST(EdiCharset, X12IsInWhatTheSettingSays) {
                                 "\xa3\xf3"
                                 "d\xbc");
   EXPECT_THAT(read_as_text(file, "iso-8859-2"), HasSubstr("N1*ST*Łódź"));
-  EXPECT_THAT(read_as_text(with(order_850(), "Shop 7", "T\xfcr")), HasSubstr("N1*ST*Tür"));
+  EXPECT_THAT(read_as_text(with(order_850(), "Shop 7", "T\xfcr")), HasSubstr("FC is not utf-8"));
   const std::string text = with(order_850(), "Shop 7", "Łódź");
   EXPECT_EQ(bytes_of(text, "iso-8859-2").value(), file);
   EXPECT_EQ(bytes_of(text, "").value(), text);

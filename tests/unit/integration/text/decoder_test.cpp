@@ -36,9 +36,11 @@ TEST(Decoder, AMarkCountsMoreThanWhatIsSaid) {
       << "from files that were put together";
 }
 
-TEST(Decoder, Utf16NeedsNoMarkWhereItsZerosTell) {
-  EXPECT_EQ(read(in("utf-16le", "sku,größe")), "sku,größe");
-  EXPECT_EQ(read(in("utf-16be", "sku,größe")), "sku,größe");
+TEST(Decoder, Utf16WithoutAMarkMustBeNamed) {
+  for (const char* encoding : {"utf-16le", "utf-16be"}) {
+    EXPECT_THAT(read(in(encoding, "sku,name")), HasSubstr("line 1: the byte 00 is not utf-8"));
+    EXPECT_EQ(read(in(encoding, "sku,größe"), set(encoding)), "sku,größe");
+  }
   EXPECT_EQ(read(in("utf-16le", "深,a"), set("utf-16")), "深,a");
 }
 
@@ -67,39 +69,25 @@ TEST(Decoder, TheFilesOwnWordCountsMoreThanTheSetting) {
             "Łódź");
 }
 
-TEST(Decoder, Utf8WithAWrongByteIsNotTakenForWhatIsSet) {
-  EXPECT_THAT(read("M\xC3\xBCller, Gr\xC3\xB6\xC3\x9F\x65, Ti\xEB bleibt", set("windows-1252")),
-              HasSubstr("the byte EB is not utf-8"));
-  EXPECT_EQ(read("M\xFCller \xC4\xBB, Gr\xF6\xDF\x65", set("windows-1252")), "Müller Ä», Größe");
-  EXPECT_EQ(read("Mu\xCC\x88ller", set("windows-1252")), "Mu\xCC\x88ller")
-      << "an accent of its own";
-}
-
-TEST(Decoder, WhatTheBytesCannotBeDoesNotCount) {
-  EXPECT_EQ(read("Müller", set("windows-1252")), "Müller");
-  EXPECT_EQ(read("深圳市", set("gbk")), "深圳市");
-  EXPECT_EQ(read("Болт", set("windows-1251")), "Болт");
-  EXPECT_EQ(read("<a>Größe</a>", {.declared = "utf-16"}), "<a>Größe</a>");
-  EXPECT_EQ(read("Gr\xF6\xDF"
-                 "e",
-                 {.declared = "utf-8", .set = "windows-1252"}),
-            "Größe");
-  // These bytes are also valid UTF-8, but would decode to implausible text.
+TEST(Decoder, TheSettingAppliesToBytesThatAreValidUtf8) {
+  EXPECT_EQ(read("Müller", set("windows-1252")), "MÃ¼ller");
   EXPECT_EQ(read("NESCAF\xC9\xAE", set("windows-1252")), "NESCAFÉ®");
   EXPECT_EQ(read(in("gbk", "目录"), set("gbk")), "目录");
 }
 
-TEST(Decoder, ARefusalNamesLineAndByteAndHowOthersReadIt) {
-  const std::string text = read(
-      "sku,name\r\nA-1,Gr\xF6\xDF"
-      "e L\r\n");
+TEST(Decoder, GbkIsReadAsGb18030WithTheEuroOfWindows) {
+  EXPECT_EQ(read(in("gb18030", "Ø5 m³ µ €"), set("gbk")), "Ø5 m³ µ €");
+  EXPECT_EQ(read("\x80\x81\x80\x80", set("gbk")), "€亐€") << "0x80 can also be a second byte";
+}
+
+TEST(Decoder, ARefusalNamesLineByteAndSetting) {
+  const std::string text = read("sku,name\r\nA-1,Gr\xF6\xDF L\r\n");
   EXPECT_THAT(text, HasSubstr("refused: line 2: the byte F6 is not utf-8"));
-  EXPECT_THAT(text, HasSubstr("windows-1252 reads \"Größe\""));
-  EXPECT_THAT(read(in("gbk", "深圳市电子")), HasSubstr("gbk reads \"深圳市电子\""));
+  EXPECT_THAT(text, HasSubstr("--encoding for `mainstay import` or with 'encoding'"));
   EXPECT_THAT(read("a\x81", set("windows-1252")), HasSubstr("the byte 81 is not windows-1252"));
-  EXPECT_THAT(read("5 \x80"),
-              testing::EndsWith("windows-1252 reads \"€\", windows-1251 reads \"Ђ\""));
-  EXPECT_THAT(read("\x8A", set("iso-8859-2")), HasSubstr("windows-1252 reads \"Š\""));
+  EXPECT_THAT(read("a\n\x8A", set("iso-8859-2")), HasSubstr("line 2: the byte 8A is not iso"));
+  EXPECT_THAT(read("a\n\xC9", set("gbk")), HasSubstr("line 2: the byte C9 is not gbk"));
+  EXPECT_THAT(read("a\xF6", {.declared = "utf-8", .set = "latin1"}), HasSubstr("F6 is not utf-8"));
   EXPECT_THAT(read("a", set("klingon")), HasSubstr("'klingon' is not a known encoding"));
 }
 
@@ -132,26 +120,13 @@ TEST(Decoder, PiecesOfAnySizeGiveTheSameText) {
   }
 }
 
-TEST(Decoder, GoesOnBehindAWrongByteAndTellsItsLine) {
-  Decoder decoder{{}, Decoder::Wrong::is_reported};
-  std::string out;
-  ASSERT_TRUE(
-      decoder.take("Größe\r\nGr\xF6\xDF"
-                   "e\r\nend",
-                   true, out));
-  EXPECT_EQ(out,
-            "Größe\r\nGr\xEF\xBF\xBD\xEF\xBF\xBD"
-            "e\r\nend");
-  EXPECT_EQ(decoder.wrong_between(1, 1), "");
-  EXPECT_THAT(decoder.wrong_between(2, 3), HasSubstr("line 2: the byte F6"));
-  EXPECT_EQ(decoder.wrong_between(3, 9), "");
-}
-
 TEST(Decoder, XmlSaysItsEncoding) {
   EXPECT_EQ(declared_by_xml(R"(<?xml version="1.0" encoding="ISO-8859-1"?><a/>)"), "ISO-8859-1");
   EXPECT_EQ(declared_by_xml("\xEF\xBB\xBF<?xml version='1.0' encoding = 'utf-8' ?>"), "utf-8");
   EXPECT_EQ(declared_by_xml("<?xml version=\"1.0\"?><a encoding=\"x\"/>"), "");
   EXPECT_EQ(declared_by_xml("<a/>"), "");
+  EXPECT_EQ(declared_by_xml("<?xml version='1.0' encoding='utf-16'?>"), "");
+  EXPECT_EQ(declared_by_xml(in("utf-16be", "<?xml version='1.0'?>")), "utf-16be");
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include "runtime/integration/text/documents.hpp"
 
-#include <sstream>
-
 #include <gmock/gmock.h>
+
+#include "tests/unit/integration/text/pieces.hpp"
 
 namespace mainstay::text {
 namespace {
@@ -52,21 +52,24 @@ TEST(Documents, TheItemsOfAnArray) {
               ElementsAre("1 1", HasSubstr("unexpected data after the end of the JSON array")));
 }
 
-TEST(Documents, WhatIsTooLongOrNoTextIsPassedOver) {
+TEST(Documents, WhatIsTooLongIsPassedOver) {
   const std::string large = "{\"a\":\"" + std::string(200, 'x') + "\"}";
   EXPECT_THAT(read_documents(large + "\n1\n"),
               ElementsAre("line 1 contains a value larger than 0 MiB", "2 1"));
   EXPECT_THAT(read_documents("[" + large + ",1]"),
               ElementsAre(HasSubstr("line 1 contains a value larger than"), "1 1"));
-  EXPECT_THAT(read_documents("\"ä\"\n\"\xE4\"\n3"),
-              ElementsAre("1 \"ä\"", HasSubstr("line 2: the byte E4"), "3 3"));
+}
+
+TEST(Documents, AnInvalidByteEndsTheReading) {
+  EXPECT_THAT(Documents::open(Source::of("\"ä\"\n\"\xE4\"\n3\n4"), 100).error().message,
+              HasSubstr("line 2: the byte E4"));
 }
 
 TEST(Documents, ALargeArrayIsReadItemByItem) {
   std::string text = "[";
   for (int i = 0; i < 100'000; ++i) text += (i == 0 ? "" : ",") + std::to_string(i);
-  std::istringstream stream{text + "]"};
-  Documents documents = Documents::open(Source::of(stream), 100).value();
+  text += "]";
+  Documents documents = Documents::open(in_pieces(text), 100).value();
   EXPECT_LT(documents.source().bytes(), text.size());
   int count = 0;
   while (const auto next = documents.next().value()) ASSERT_EQ(next->text, std::to_string(count++));

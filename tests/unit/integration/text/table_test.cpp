@@ -1,11 +1,10 @@
 #include "runtime/integration/text/table.hpp"
 
-#include <sstream>
-
 #include <gmock/gmock.h>
 
 #include "runtime/integration/text/encoding.hpp"
 #include "tests/harness/growth.hpp"
+#include "tests/unit/integration/text/pieces.hpp"
 
 namespace mainstay::text {
 namespace {
@@ -123,13 +122,13 @@ TEST(Table, AFieldBetweenTabsMayStartWithAQuotedWord) {
 
 TEST(Table, ARowWithAFaultIsNamedAndTheOthersAreRead) {
   EXPECT_THAT(
-      read_table("sku,name\nA,x\nB\nC,z,more\nD,\"5\" pipe\",\nE,\"two\nlines\"\nF,Gr\xF6\nG,x" +
+      read_table("sku,name\nA,x\nB\nC,z,more\nD,\"5\" pipe\",\nE,\"two\nlines\"\nF,f\nG,x" +
                      std::string{'\0'} + "\nH,h,\n",
                  needs("sku")),
       ElementsAre(R"({"sku":"A","name":"x"})", "line 3 has 1 field, but the header in line 1 has 2",
                   "line 4 has 3 fields, but the header in line 1 has 2",
                   HasSubstr("line 5 has text after the closing quote of a field"),
-                  R"({"sku":"E","name":"two\nlines"})", HasSubstr("line 8: the byte F6"),
+                  R"({"sku":"E","name":"two\nlines"})", R"({"sku":"F","name":"f"})",
                   HasSubstr("line 9 contains a zero byte"), R"({"sku":"H","name":"h"})"));
   EXPECT_THAT(read_table("sku,name\nA,\"never\nB,y\n"),
               ElementsAre("line 2 starts a quoted field that has no closing quote",
@@ -145,15 +144,25 @@ TEST(Table, AQuotedFieldThatLooksLikeRowsIsReadWithADoubt) {
     const TableRow row = table.value().next().value().value();
     EXPECT_EQ(row.fault, "");
     EXPECT_EQ(row.fields.size(), 3u);
-    return row.doubt;
+    return row.may_enclose_rows;
   };
   for (const std::string between : {"", "B,Twill,20\r\n"})
-    EXPECT_THAT(doubt_about("A,\"Royal,10\r\n" + between + "C,58\",30\r\nD,60\",4\r\n"),
-                HasSubstr("line 2 starts a quoted field that looks like several rows"));
+    EXPECT_TRUE(doubt_about("A,\"Royal,10\r\n" + between + "C,58\",30\r\nD,60\",4\r\n"));
   for (const char* row :
        {"A,\"Twill, blue\r\nsoft, wide\",30\r\n", "A,\"Via Roma,10\nMilano,Italia\",30\n",
         "A,\"Via Roma, 10\nMilano, 20121\",30\n", "1,Bolt,\"Sizes:\n10,12,14\"\n"})
-    EXPECT_EQ(doubt_about(row), "") << row;
+    EXPECT_FALSE(doubt_about(row)) << row;
+}
+
+TEST(Table, AnInvalidByteEndsTheReading) {
+  EXPECT_THAT(read_table("sku,name\nA,x\nB,Gr\xF6\nC,y\n"),
+              ElementsAre(HasSubstr("refused: line 3: the byte F6")));
+}
+
+TEST(Table, OnlyAnUnquotedFieldLosesWhatProtectsItsZeros) {
+  EXPECT_THAT(
+      read_table("a,b,c\n007\t,=\"007\",=A1\n" + table_line({"\t7", "=\"7\"", "x"})),
+      ElementsAre(R"({"a":"007","b":"007","c":"=A1"})", R"({"a":"\t7","b":"=\"7\"","c":"x"})"));
 }
 
 TEST(Table, EmptyLinesAreCounted) {
@@ -192,8 +201,7 @@ TEST(Table, ColumnsWithoutAName) {
 TEST(Table, AStreamIsReadInProportionToARow) {
   std::string rows = "sku;name\n";
   for (int i = 0; i < 20'000; ++i) rows += std::to_string(i) + ";\"a \"\"b\"\"\r\nc\"\r\n";
-  std::istringstream stream{rows};
-  Table table = Table::open(Source::of(stream)).value();
+  Table table = Table::open(in_pieces(rows)).value();
   EXPECT_LT(table.source().bytes(), rows.size());
   int count = 0;
   while (const auto row = table.next().value()) {

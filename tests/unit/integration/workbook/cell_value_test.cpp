@@ -39,14 +39,11 @@ TEST(CellValue, LeadingZerosComeFromTheFormat) {
 }
 
 TEST(CellValue, APointInAFormatDoesNotScaleAnAmount) {
-  for (const char* code : {"0\\.0000", "0\".\"0000\"万\"", "#\\.0000"}) {
+  for (const char* code : {"0\\.0000", "0\".\"0000\"万\"", "#\\.0000"})
     EXPECT_EQ(shown("120000", code), "120000") << code;
-    EXPECT_EQ(NumberFormat::of_code(code).display.places, UINT8_MAX) << code;
-  }
   EXPECT_EQ(shown("1234", "00\\.000"), "01.234");
   EXPECT_EQ(shown("1234", "0\\.00\\.00"), "0.12.34");
   EXPECT_EQ(shown("12", "\"No.\"0000"), "No.0012");
-  EXPECT_EQ(NumberFormat::of_code("0.00\" pcs.\"").display.places, 2);
 }
 
 TEST(CellValue, ALongNumberIsKeptOnlyIfItWasStoredInFull) {

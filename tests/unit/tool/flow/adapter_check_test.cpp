@@ -75,6 +75,52 @@ TEST_F(AdapterCheckTest, PrintsAContractThatTheDefinitionAccepts) {
   EXPECT_THAT(ran.out, testing::Not(HasSubstr("contract")));
 }
 
+TEST_F(AdapterCheckTest, HelpsToWriteAColumnTableAndPrintsItsMapping) {
+  const auto with = [this](const std::string& type) {
+    return write_file("shop.toml", R"(kind = 'file'
+        units = {'个' = 'C62'}
+        [settings]
+        directory = 'exchange'
+        arrival = 'rename'
+        in = [{type = 'item', pattern = '*.csv', format = 'csv', split = 'row'}]
+        [source.types.item]
+        messages = 'events'
+        )" + type);
+  };
+  const std::string sample = write_file("a.csv", "编码,Unit,备注\nA,个,x\nB,个,y\n");
+  // The column Unit is not taken for the field of that name.
+  const std::string started = with("collection = 'items'\ncolumns = {'编码' = 'item'}");
+  expect({started, sample}, 2, "columns of item: not used: Unit, 备注\n");
+  expect({started, sample}, 2, "columns of item: still missing: unit\n");
+  expect({started}, 2, R"("COLUMN" = "unit")");
+
+  const std::string file = with("collection = 'items'\ncolumns = {'编码' = 'item', Unit = 'unit'}");
+  const std::string record = "put items/shop/B\n";
+  expect({file, sample}, 0, "not used: 备注\n");
+  expect({file, sample}, 0, record);
+  expect({file, "--mapping", "item"}, 2, "The definition has these: in-item");
+  const Ran printed = tool({"adapter", "check", file, "--mapping", "in-item"});
+  ASSERT_EQ(printed.code, 0) << printed.err;
+  write_file("item.json", printed.out);
+  expect({with("mapping = 'item.json'"), sample}, 0, record);
+}
+
+TEST_F(AdapterCheckTest, TriesAStockListWithTheTableOfItsReconciliation) {
+  const std::string file = write_file("shop.toml", R"(kind = 'file'
+      [settings]
+      directory = 'exchange'
+      arrival = 'rename'
+      observe = [{kind = 'stock', directory = 'stock', pattern = '*.csv', format = 'csv'}]
+      [[reconcile]]
+      name = 'stock'
+      collection = 'stock_moves'
+      balances = true
+      columns = {sku = 'item', qty = 'quantity'})");
+  const std::string sample = write_file("a.csv", "sku,qty,bin\nA,5,R1\nB,1.200,R2\nC,,R3\n");
+  expect({file, sample, "--type", "stock"}, 7, "not used: bin\n");
+  expect({file, sample, "--type", "stock"}, 7, "3 rows, 2 rejected");
+}
+
 TEST_F(AdapterCheckTest, CountsWhatANewExportWouldSend) {
   const std::string exported = "export = [{collection = 'things', mapping = 'out.json'";
   const auto put = [this](const char* collection, const char* key, const char* value) {

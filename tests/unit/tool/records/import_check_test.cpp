@@ -94,7 +94,7 @@ TEST_F(ImportCheckTest, TheNoticesComeBeforeTheFirstWrite) {
 TEST_F(ImportCheckTest, DuplicateKeysAreFoundAtAnyDistance) {
   std::string csv = "key,qty\n";
   for (int i = 0; i < 1502; ++i) csv += std::to_string(i % 1500) + "," + std::to_string(i) + "\n";
-  EXPECT_THAT(load(csv, {"--dry-run"}).err, HasSubstr("2 lines: 1502, 1503"));
+  EXPECT_THAT(load(csv, {"--dry-run"}).err, HasSubstr("4 lines: 1502, 2, 1503, 3"));
 }
 
 TEST_F(ImportCheckTest, AKeyCanHaveSeveralColumns) {
@@ -131,38 +131,18 @@ TEST_F(ImportCheckTest, AMergeKeepsTheOtherFieldsAndIsCheckedAsAWhole) {
   EXPECT_EQ(stored(), "key,name,price\nA,Bolt,5\nB,Nut,2\nC,Pin,\nD,Cap,4\n");
 }
 
-TEST_F(ImportCheckTest, EachColumnHasOneDecimalMark) {
-  const std::vector<std::string> numbers{"--as-json", "a,b"};
-  for (const char* file :
-       {"key;a;b\nA;1.200;1,200\nB;350,5;0.5\n", "key,a,b\nA,1.200,\"1,200\"\nB,\"350,5\",0.5\n"}) {
-    load_quietly(file, numbers);
-    EXPECT_EQ(stored(), "key,a,b\nA,1200,1200\nB,350.5,0.5\n");
-  }
-  ok({"import", "c", "-", "--as-json", "a"}, "key\ta\nA\t1.200\nB\t2.500,75\n");
-  EXPECT_EQ(ok({"get", "c", "A"}), "{\"a\":1200}\n");
-  EXPECT_THAT(load("key;a;b\nA;1.200;\nB;1,5;\nC;1.5;\n", numbers).err,
-              HasSubstr("line 2: column 'a' has '1.200', which may be"));
-  for (const char* doubtful : {"key,a,b\nA,1.200,\nB,\"1,5\",\nC,1.5,\n", "key\ta\tb\nA\t1.200\t\n",
-                               "key,a,b\nA,1.200,\"1,5\"\n"})
-    EXPECT_THAT(load(doubtful, numbers).err, HasSubstr("'1.200', which may be"));
-  EXPECT_EQ(stored(), "key,a,b\nA,1200,1200\nB,350.5,0.5\n");
-}
-
-TEST_F(ImportCheckTest, TheLastLineOfALongFileCanShowTheDecimalMark) {
-  std::string file = "key\tn\ttext\nA\t1.200\t\n";
-  for (int i = 0; i < 100; ++i) file += std::to_string(i) + "\t7\t" + std::string(4000, 'x') + "\n";
-  file += "Z\t0,5\t\n";
-  load_quietly(file, {"--as-json", "n"});
-  EXPECT_THAT(ok({"get", name_, "A"}), HasSubstr(":1200,"));
-  EXPECT_THAT(tool({"import", "c", "-", "--as-json", "n"}, file).err, HasSubstr("--decimal comma"));
-  file.insert(file.find("A\t"), "B\t0.5\t\n");
-  EXPECT_THAT(tool({"import", "c", "-", "--as-json", "n"}, file).err,
-              HasSubstr("read with the wrong decimal mark"));
+TEST_F(ImportCheckTest, OtherCellsDoNotDecideTheDecimalMark) {
+  for (const char* file : {"key;a\nA;1.200\nB;350,5\n", "key,a\nA,1.200\nB,0.5\n"})
+    EXPECT_THAT(load(file, {"--as-json", "a"}).err,
+                AllOf(HasSubstr("line 2: column 'a': '1.200' may be"), HasSubstr("--decimal")));
+  EXPECT_EQ(ok({"export", name_}), "");
+  load_quietly("key;a\nA;1.200\nB;350,5\n", {"--as-json", "a", "--decimal", "comma"});
+  EXPECT_EQ(stored(), "key,a\nA,1200\nB,350.5\n");
 }
 
 TEST_F(ImportCheckTest, NumbersOfDatabasesHaveOneMeaning) {
-  load_quietly("key\tn\nA\t.8565\nB\t0010\nC\t+3\nD\t50.00-\nE\t22.450\n", {"--as-json", "n"});
-  EXPECT_EQ(stored(), "key,n\nA,0.8565\nB,10\nC,3\nD,-50.00\nE,22.450\n");
+  load_quietly("key\tn\nA\t.8565\nB\t0010\nC\t+3\nD\t50.00-\nE\t22.45\n", {"--as-json", "n"});
+  EXPECT_EQ(stored(), "key,n\nA,0.8565\nB,10\nC,3\nD,-50.00\nE,22.45\n");
 }
 
 TEST_F(ImportCheckTest, OrdinaryTextGetsNoWarning) {

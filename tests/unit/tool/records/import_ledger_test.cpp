@@ -38,7 +38,7 @@ struct StockListTest : ToolTest {
 };
 
 TEST_F(StockListTest, PlainColumnsMakeAnEntry) {
-  const Ran ran = load(row("1", "A", "1.200") + row("2", "B", "350,5"));
+  const Ran ran = load(row("1", "A", "1.200") + row("2", "B", "350,5"), {"--decimal", "comma"});
   EXPECT_EQ(ran.err, "");
   EXPECT_EQ(stock_at("A"), "1200.000000");
   EXPECT_THAT(ok({"export", "stock_moves"}),
@@ -109,6 +109,18 @@ TEST_F(StockListTest, TwoEntriesWithOneIdStopTheImportBeforeItWrites) {
   EXPECT_THAT(ran.err, HasSubstr("line 4 (1): another entry has the same ID, on line 2"));
   EXPECT_EQ(ok({"export", "stock_moves"}), "");
   EXPECT_EQ(load(row("1", "A", "5"), {"--merge"}).code, 2);
+}
+
+TEST_F(StockListTest, KeepGoingPostsNoneOfTheLinesThatContradictEachOther) {
+  const std::string rows =
+      row("1", "A", "5") + row("2", "B", "5") + row("1", "A", "6") + row("1", "A", "5");
+  EXPECT_EQ(load(rows, {"--keep-going", "--dry-run"}).out,
+            "would write 1 records into stock_moves, and refuse 3\n");
+  const Ran ran = load(rows, {"--keep-going", "--batch", "1"});
+  EXPECT_EQ(ran.out, "imported 1 into stock_moves, 0 were there already, 3 refused\n");
+  EXPECT_THAT(ran.err, HasSubstr("3 lines: 4, 2, 5"));
+  EXPECT_EQ(stock_at("A"), "");
+  EXPECT_EQ(stock_at("B"), "5.000000");
 }
 
 TEST_F(StockListTest, ASecondOpeningIsRefusedUntilTheFirstIsReversed) {

@@ -35,8 +35,6 @@ struct ReleasedPositionTest : ToolTest {
 
 TEST_F(ReleasedPositionTest, AnImportResumesAfterRejectedLines) {
   const RecordedImport imports[] = {
-      {"encoding", "key,n,m\nA,1,x\nB,2,Gr\366\337e\nC,3,Gr\366\337e\n",
-       "d27a38906f8276f721643a0f0482af35"},
       {"open-quote", "key,n,m\nA,1,x\nB,2,\"x\n", "9934e85c1680171ee56c6bf99484cf42"},
       {"after-quote", "key,n,m\nA,1,x\nB,2,\"x\"y\nC,3,z\n", "e77ee265634e75b0a7824adbc879c378"},
       {"zero-byte", "key,n,m\nA,1,x\nB,2,some text with a zero byte \000 in it\n"s,

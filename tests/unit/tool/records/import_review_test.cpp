@@ -99,13 +99,13 @@ TEST_F(ImportReviewTest, TheSchemaGivesNullsNumbersAndMoments) {
   use("--standard", "stock_observations");
   const std::string count =
       "observation,item,location,quantity,unit,cut\nC,A,R,5,C62,2026-11-30T16:00";
-  EXPECT_THAT(load(count, {"--key", "observation", "--restart"}, 2), HasSubstr("no time zone"));
+  EXPECT_THAT(load(count, {"--key", "observation", "--restart"}, 2), HasSubstr("time zone"));
   load(count + "+08:00", {"--key", "observation", "--restart"});
   EXPECT_THAT(ok({"get", name_, "C"}), HasSubstr("2026-11-30T08:00:00Z"));
 }
 
 TEST_F(ImportReviewTest, DamagedCodesAndReportLinesAreNamed) {
-  for (const std::string code : {"#N/A", "#WERT!", "3E+11", "L\u200EM", "\"012 \"", "=\"012\""})
+  for (const std::string code : {"#N/A", "#WERT!", "3E+11", "L\u200EM", "\"012 \""})
     EXPECT_THAT(load("n,key\n1," + code, {"--dry-run"}), HasSubstr("column 'key'")) << code;
   for (const std::string code : {"#12", "#FFFFFF", "4E7", "=A1+B2-K3", "螺栓\u3000M8"})
     EXPECT_EQ(load("n,key\n1," + code, {"--dry-run"}), "") << code;
@@ -206,13 +206,12 @@ TEST_F(ImportReviewTest, ARowIsComparedWithTheOthersInEitherOrder) {
   const std::string quoted = "A,\"a,5,1\nB,58\",7,2\n";
   EXPECT_THAT(plan(quoted, 2), HasSubstr("line 2: a quoted field looks like several rows"));
   EXPECT_EQ(plan(quoted, 0, "--quotes"), "");
-  EXPECT_EQ(plan("1,a,22.450,9,\n2,b,7,8,\n3,,4,6,\n", 0), "");
+  EXPECT_EQ(plan("1,a,22.45,9,\n2,b,7,8,\n3,,4,6,\n", 0), "");
 }
 
 TEST_F(ImportReviewTest, IndexesAndFiltersMeetImportedCells) {
   use(R"({"indexes":[{"name":"nr","pointer":"/nr"},{"name":"day","pointer":"/day"}]})");
-  EXPECT_THAT(load("nr,day,ok,sum,wet\nT1,30/11/2026,TRUE,25.00,1.10\n", {"--key", "nr"}),
-              HasSubstr("its index needs"));
+  EXPECT_EQ(load("nr,day,ok,sum,wet\nT1,30/11/2026,TRUE,25.00,1.10\n", {"--key", "nr"}), "");
   EXPECT_EQ(ok({"list", name_, "--count", "--index", "nr", "--value", "T1", "--where", "ok=true",
                 "--where", "sum=25"}),
             "1\n");
@@ -241,24 +240,14 @@ TEST_F(ImportReviewTest, ALongValueIsShownWhereItChanges) {
   EXPECT_THAT(load(start + "new\n", {"--restart"}), AllOf(HasSubstr("xold"), HasSubstr("xnew")));
 }
 
-TEST_F(ImportReviewTest, DatesThatDoNotSortAreNamed) {
-  use(R"({"indexes":[{"name":"t","pointer":"/t"}]})");
-  for (const std::string date : {"2026/9/5 8:30", "2026-9-5", "2026年9月5日", "2026-09-05 8:30",
-                                 "5.9.2026 08:30", "5-Sep-2026"})
-    EXPECT_THAT(load("key,t\nA," + date, {"--dry-run"}), HasSubstr("its index needs")) << date;
-  for (const std::string other : {"2026-09-05 08:30", "2026-09-05", "1-2-3", "2026-1-100", "7"})
-    EXPECT_EQ(load("key,t\nA," + other, {"--dry-run"}), "") << other;
-}
-
-TEST_F(ImportReviewTest, LookalikesAndCutSerialsAreNamed) {
+TEST_F(ImportReviewTest, LookalikesAreNamed) {
   const auto plan = [this](const std::string& rows) {
     return load("n,料号\n" + rows, {"--dry-run", "--key", "料号"});
   };
   for (const std::string code : {"TLP185（GB）", "电阻Ｒ２", "A\u3000B", "A\u2013B"})
     EXPECT_THAT(plan("A," + code), HasSubstr("full-width")) << code;
   EXPECT_EQ(plan("A,电阻（贴片）"), "");
-  EXPECT_THAT(plan("A,89860123456789100000\n"), HasSubstr("15th digit"));
-  EXPECT_EQ(plan("A,89860123456789100000\nB,89860123456789100001\n"), "");
+  EXPECT_EQ(plan("A,89860123456789100000\n"), "");
   EXPECT_EQ(load("key,n\n868533010000199\t,1\n\"\t7\",1\n"), "");
   ok({"get", name_, "868533010000199"});
   ok({"get", name_, "7"});
@@ -290,14 +279,12 @@ TEST_F(ImportReviewTest, WhatASheetShowsDifferentlyIsNamed) {
   }
 }
 
-TEST_F(ImportReviewTest, GbkThatIsValidUtf8IsNamedOrStopsTheImport) {
-  const std::string rows = "key,unit\nA,\xD6\xBB\nB,\xCC\xA8\n";
-  EXPECT_THAT(load(rows + "C,\xB8\xF6\n", {}, 2), HasSubstr("line 4 is not UTF-8"));
+TEST_F(ImportReviewTest, AnInvalidByteStopsTheImportUntilTheEncodingIsNamed) {
+  const std::string rows = "key,unit\nA,\xD6\xBB\nB,\xCC\xA8\nC,\xB8\xF6\n";
+  EXPECT_THAT(load(rows, {"--keep-going"}, 2), AllOf(HasSubstr("line 4"), HasSubstr("--encoding")));
   EXPECT_EQ(tool({"get", name_, "A"}).code, 3);
-  EXPECT_THAT(load(rows, {"--dry-run"}, 2), HasSubstr("by chance"));
-  EXPECT_EQ(load(rows, {"--dry-run", "--encoding", "utf-8"}), "");
-  for (const std::string unit : {"只", "kΩ", "шт", "µF", "10μF", "10 Ω", "Φ10"})
-    EXPECT_EQ(load("key,unit\nA," + unit, {"--dry-run"}), "") << unit;
+  EXPECT_EQ(load(rows, {"--encoding", "gbk"}), "");
+  EXPECT_EQ(ok({"get", name_, "A"}), "{\"unit\":\"只\"}\n");
 }
 
 TEST_F(ImportReviewTest, ChoicesAndEntryTimesTakeTheDeclaredForm) {
@@ -321,6 +308,27 @@ TEST_F(ImportReviewTest, AnExportedExponentCanBeImported) {
     EXPECT_THAT(csv, HasSubstr("A,4700,1.5e+99"));
     load(csv, {"--as-json", "n,m", "--restart"});
   }
+}
+
+TEST_F(ImportReviewTest, AnExportedNumberWithThreePlacesKeepsItsDigits) {
+  use(R"({"schema":{"properties":{"n":{"type":"number"}}}})");
+  ok({"put", name_, "A", R"({"n":-22.450,"lot":"1.200"})"});
+  const std::string plain = ok({"export", name_, "--format", "csv"});
+  EXPECT_EQ(plain, "key,n,lot\nA,-22.450,1.200\n");
+  for (const std::string& csv : {plain, ok({"export", name_, "--spreadsheet"})}) {
+    ok({"delete", name_, "A"});
+    load(csv, {"--restart", "--decimal", "point"});
+    EXPECT_EQ(ok({"get", name_, "A"}), "{\"n\":-22.450,\"lot\":\"1.200\"}\n");
+  }
+  ok({"put", name_, "A", R"({"m":1.125})"});
+  EXPECT_THAT(tool({"export", name_, path("b.csv")}).err, HasSubstr("--as-json m --decimal point"));
+  use(R"({"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}})", "first");
+  load("id,quantity,from.at,to.at\n1,22.45,S,R\n", {"--restart"});
+  const std::string entries = ok({"export", name_, "--format", "csv"});
+  use(R"({"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}})", "second");
+  load(entries, {"--restart", "--decimal", "point"});
+  EXPECT_THAT(tool({"export", name_, path("c.csv")}).err, HasSubstr("add --decimal point"));
+  EXPECT_THAT(ok({"export", name_}), HasSubstr("\"22.450\""));
 }
 
 TEST_F(ImportReviewTest, AMistakenPatchDoesNotReplaceTheRecord) {

@@ -48,14 +48,6 @@ TEST_F(OrderProgressTest, EachChangeOfAnUnsentOrderIsReported) {
   EXPECT_THAT(sent(), IsEmpty());
 }
 
-TEST_F(OrderProgressTest, AnOperatorSendsAnOrderThatHasBegunAsItsFirstRevision) {
-  order("orders", "partial");
-  replay();
-  order("orders", "cancelled");
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("revision":1)"), HasSubstr("cancel")));
-  EXPECT_THAT(letters(), IsEmpty());
-}
-
 TEST_F(OrderProgressTest, AnOrderThatAnEarlierReleaseHasReportedStaysQuietUntilItChanges) {
   order("orders", "partial");
   cluster.run(record::single(record::remove_action(hub::letters, letters(true).at(0))));

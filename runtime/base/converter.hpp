@@ -1,28 +1,12 @@
-// A wrapper around the C library's iconv, and the lookup of character encodings by name.
+// Converts text between character encodings with the C library's iconv. Not thread-safe.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "runtime/base/result.hpp"
-
-namespace mainstay::text {
-
-// Describes a character encoding.
-struct Charset {
-  std::string name;  // The encoding's canonical name.
-  // The iconv names for decoding (`reading`) and for encoding (`writing`). The decoding name may
-  // denote a superset with more characters.
-  std::string reading;
-  std::string writing;
-  bool pairs = false;  // True for East Asian encodings, which use two bytes for most characters.
-};
-std::optional<Charset> charset_of(std::string_view name);
-// Returns the error for an encoding that iconv cannot load on this host.
-Failure missing_module(const std::string& iconv_name);
+namespace mainstay {
 
 class Converter {
  public:
@@ -55,4 +39,4 @@ class Converter {
   void* handle_;
 };
 
-}  // namespace mainstay::text
+}  // namespace mainstay

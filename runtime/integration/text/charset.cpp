@@ -1,12 +1,11 @@
-#include "runtime/integration/text/converter.hpp"
+#include "runtime/integration/text/charset.hpp"
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-
-#include <iconv.h>
+#include <utility>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/converter.hpp"
 
 namespace mainstay::text {
 
@@ -16,7 +15,6 @@ struct CharsetRow {
   std::string_view name, reading, writing;
   // The aliases in the form that plain() returns, each surrounded by spaces.
   std::string_view aliases;
-  bool pairs = false;
 };
 
 // Some encodings are decoded as a superset of the named standard, because Windows labels its own
@@ -31,14 +29,13 @@ constexpr std::array charsets{
     CharsetRow{"utf-32be", "UTF-32BE", "UTF-32BE", " utf32be "},
     CharsetRow{"iso-8859-1", "CP1252", "ISO-8859-1", " iso88591 iso885911987 latin1 l1 28591 "},
     CharsetRow{"iso-8859-9", "CP1254", "ISO-8859-9", " iso88599 iso885991989 latin5 l5 28599 "},
-    CharsetRow{"gbk", "GBK", "GBK", " gbk 936 gb2312 gb231280 euccn eucch xgbk ", true},
-    CharsetRow{"gb18030", "GB18030", "GB18030", " gb18030 54936 gb180302000 gb180302005 ", true},
-    CharsetRow{"big5", "BIG5", "BIG5", " big5 950 big5eten bigfive cnbig5 ", true},
-    CharsetRow{"big5-hkscs", "BIG5-HKSCS", "BIG5-HKSCS", " big5hkscs ", true},
-    CharsetRow{"shift_jis", "CP932", "CP932", " shiftjis sjis xsjis 932 943 31j mskanji ", true},
-    CharsetRow{"euc-jp", "EUC-JP", "EUC-JP", " eucjp xeucjp 51932 ", true},
-    CharsetRow{"euc-kr", "UHC", "UHC", " euckr 949 51949 uhc ksc5601 ksc56011987 ksc56011989 ",
-               true},
+    CharsetRow{"gbk", "GB18030", "GBK", " gbk 936 gb2312 gb231280 euccn eucch xgbk "},
+    CharsetRow{"gb18030", "GB18030", "GB18030", " gb18030 54936 gb180302000 gb180302005 "},
+    CharsetRow{"big5", "BIG5", "BIG5", " big5 950 big5eten bigfive cnbig5 "},
+    CharsetRow{"big5-hkscs", "BIG5-HKSCS", "BIG5-HKSCS", " big5hkscs "},
+    CharsetRow{"shift_jis", "CP932", "CP932", " shiftjis sjis xsjis 932 943 31j mskanji "},
+    CharsetRow{"euc-jp", "EUC-JP", "EUC-JP", " eucjp xeucjp 51932 "},
+    CharsetRow{"euc-kr", "UHC", "UHC", " euckr 949 51949 uhc ksc5601 ksc56011987 ksc56011989 "},
 };
 
 // Maps the "latin" names to their part of ISO 8859. For example, latin9 is ISO 8859-15.
@@ -75,8 +72,7 @@ std::optional<Charset> charset_of(std::string_view name) {
   if (normalized.empty()) return std::nullopt;
   for (const CharsetRow& row : charsets)
     if (row.aliases.find(" " + normalized + " ") != std::string_view::npos)
-      return Charset{std::string{row.name}, std::string{row.reading}, std::string{row.writing},
-                     row.pairs};
+      return Charset{std::string{row.name}, std::string{row.reading}, std::string{row.writing}};
   for (const auto& [latin, part] : latins)
     if (latin == normalized) return charset_of("iso8859" + std::to_string(part));
   if (normalized.starts_with("iso8859")) {
@@ -109,47 +105,6 @@ Failure missing_module(const std::string& iconv_name) {
               "this host cannot load the iconv module for the encoding " + iconv_name +
                   ". Install the C library's gconv modules (on Red Hat systems, the package "
                   "glibc-gconv-extra), and restart Mainstay");
-}
-
-Converter::Converter(const std::string& to, const std::string& from)
-    : handle_{iconv_open(to.c_str(), from.c_str())} {
-  if (handle_ == reinterpret_cast<iconv_t>(-1)) handle_ = nullptr;  // NOLINT: iconv's failure
-}
-
-Converter::~Converter() {
-  if (handle_ != nullptr) iconv_close(handle_);
-}
-
-bool Converter::knows(const std::string& name) {
-  return Converter{"UTF-8", name}.is_open();
-}
-
-Converter::Stop Converter::convert(std::string_view& in, std::string& out) {
-  if (!is_open()) return Stop::wrong;
-  std::array<char, 16 * 1024> buffer;
-  while (true) {
-    char* from = const_cast<char*>(in.data());  // NOLINT: iconv reads it only
-    std::size_t from_left = in.size();
-    char* to = buffer.data();
-    std::size_t to_left = buffer.size();
-    const std::size_t outcome = iconv(handle_, &from, &from_left, &to, &to_left);
-    const int reason = errno;
-    out.append(buffer.data(), buffer.size() - to_left);
-    in.remove_prefix(in.size() - from_left);
-    if (outcome != static_cast<std::size_t>(-1)) return Stop::end;
-    // E2BIG only means that the buffer is full. EINVAL means that the input ends within a
-    // character.
-    if (reason != E2BIG) return reason == EINVAL ? Stop::cut : Stop::wrong;
-  }
-}
-
-void Converter::finish(std::string& out) {
-  if (!is_open()) return;
-  std::array<char, 64> buffer;
-  char* to = buffer.data();
-  std::size_t to_left = buffer.size();
-  iconv(handle_, nullptr, nullptr, &to, &to_left);
-  out.append(buffer.data(), buffer.size() - to_left);
 }
 
 }  // namespace mainstay::text

@@ -1,0 +1,1 @@
+mainstay_system_test(integration_chinese_plant_test MODULE tests.system.integration.chinese_plant.plant_test LABELS integration)
