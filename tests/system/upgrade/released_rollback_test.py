@@ -51,8 +51,9 @@ class ReleasedRollbackTest(unittest.TestCase):
         self.assertTrue(pager.accepted["webhook"])
         cluster.run_tool("backup", "run", "--full", "--wait")
         save("upgraded")
-        cluster.run_tool("restore", "plan", "--from", backups.repository, "--identity", backups.key, "--nodes", 1,
-                         "--entry", backups.status()["entry"], "--out", place / "plan.json")
+        upgraded = ("--entry", backups.status()["entry"])
+        cluster.run_tool("restore", "plan", "--from", backups.repository, "--identity", backups.key, "--nodes", 1, *upgraded,
+                         "--out", place / "plan.json")
 
         cluster.kill(1)
         wait_until(lambda: hosts.status()["upgrade"]["state"] == "ended", PATIENCE, lambda: str(hosts.status()))
@@ -63,9 +64,12 @@ class ReleasedRollbackTest(unittest.TestCase):
         cluster.run_tool("backup", "verify", backups.repository, "--identity", backups.key)
         findings = json.loads(cluster.run_tool("doctor", "--json", check=False).stdout)["findings"]
         self.assertEqual([], [one for one in findings if one["condition"].startswith(("backup-", "not-seen", "actor-"))])
-        for records, words in ((2, ("--plan-file", place / "plan.json")), (3, ())):
+        for records, words in ((2, upgraded), (3, ())):
             empty = Cluster(place / f"restored-{records}", nodes=1, build=builds[OLD])
             empty.prepare()
+            # The old release would restore tokens that were revoked after the planned entry.
+            with self.assertRaisesRegex(RuntimeError, "not a complete restore plan of this release"):
+                restore(empty, backups.repository, backups.key, "--plan-file", place / "plan.json")
             self.assertEqual(records, restore(empty, backups.repository, backups.key, *words)["user_records"])
 
 
