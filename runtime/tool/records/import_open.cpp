@@ -90,7 +90,7 @@ text::TableForm form_with_keys(const ImportOptions& options, std::vector<std::st
 // unless that name is a whole header that another separator failed to split.
 std::vector<std::string> key_columns_of(const ImportOptions& options,
                                         const workbook::TableFile& file) {
-  const std::vector<std::string> single{options.key}, several = key_names_in(options.key);
+  std::vector<std::string> single{options.key}, several = key_names_in(options.key);
   if (single == several) return several;
   const auto read = file.preview(form_with_keys(options, single));
   const bool is_single =

@@ -218,7 +218,7 @@ bool counts_from_posting(const json::Value& entry) {
 
 void date_copied_entry(ImportItem& item) {
   if (item.stored && counts_from_posting(*item.stored)) return;
-  put_at_path(item.value, {"data", "time"}, text(item.posted));
+  put_at_path(item.value, {"data", "time"}, json::Value::string(item.posted));
 }
 
 void merge_into_stored(ImportItem& item, bool is_table) {
